@@ -10,6 +10,7 @@ import java.util.List;
  */
 final class HealthAlertRules {
     private static final String STATUS = "kafka_health_status";
+    private static final String AGE = "kafka_health_snapshot_age_seconds";
 
     private HealthAlertRules() {}
 
@@ -17,14 +18,16 @@ final class HealthAlertRules {
         return List.of(
                 AlertRule.critical(
                         "KafkaHealthNotReported",
-                        "absent(" + selector.series("kafka_health_snapshot_age_seconds") + ")",
+                        notReportedCondition(selector),
                         "5m",
                         new Text(
                                 "No health metrics are reported for the cluster",
-                                "Check whether the application that runs the monitor is up and is scraped.")),
+                                "Check whether the application that runs the monitor is up and is scraped."
+                                        + " If the cluster was retired or renamed, silence this alert for a day, or remove the rules"
+                                        + " that were generated for it.")),
                 AlertRule.critical(
                         "KafkaHealthBlind",
-                        selector.series("kafka_health_snapshot_age_seconds") + " > 60",
+                        selector.series(AGE) + " > 60",
                         "1m",
                         new Text(
                                 "The monitor took its last snapshot {{ $value | humanizeDuration }} ago",
@@ -51,6 +54,23 @@ final class HealthAlertRules {
                         new Text(
                                 "{{ $value }} series of {{ $labels.metric }} are over the limit and not shown",
                                 "Raise the limit in ClusterMetrics, or use only the totals.")));
+    }
+
+    /**
+     * Rules for any cluster do not know which clusters should exist, so they miss those that were reported in the last day. A cluster
+     * without a name is known by its job, because the other labels of a monitor can change with each restart.
+     */
+    private static String notReportedCondition(Selector selector) {
+        String nothingReported = "absent(" + selector.series(AGE) + ")";
+        if (!selector.equals(Selector.ANY_CLUSTER)) {
+            return nothingReported;
+        }
+        return noLongerReported("cluster", selector.series(AGE, "cluster!=\"\"")) + " or "
+                + noLongerReported("job", selector.series(AGE, "cluster=\"\"")) + " or on () " + nothingReported;
+    }
+
+    private static String noLongerReported(String label, String series) {
+        return "(max by (" + label + ") (max_over_time(" + series + "[1d])) unless on (" + label + ") " + series + ")";
     }
 
     /** A failing cluster can alternate between critical and unknown. Unknown counts as critical until its own alert fires. */

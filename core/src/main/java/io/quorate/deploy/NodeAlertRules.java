@@ -65,11 +65,15 @@ final class NodeAlertRules {
                                 "Act now: a full log dir takes all its replicas offline. " + RELIEVE)),
                 AlertRule.warning(
                         "KafkaLogDirFilling",
-                        selector.series("kafka_log_dir_usable_ratio") + " < 0.15",
+                        fillingCondition(selector),
                         "10m",
                         new Text(
                                 "Log dir {{ $labels.dir }} of broker {{ $labels.broker_id }} has"
                                         + " {{ $value | humanizePercentage }} left",
                                 RELIEVE)));
+    }
+
+    static String fillingCondition(Selector selector) {
+        return selector.series("kafka_log_dir_usable_ratio") + " < 0.15";
     }
 }

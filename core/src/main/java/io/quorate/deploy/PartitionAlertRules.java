@@ -35,7 +35,7 @@ final class PartitionAlertRules {
                                 "Do not restart any broker. Restore the missing replicas, or reassign them.")),
                 AlertRule.warning(
                         "KafkaPartitionsUnderReplicated",
-                        selector.total("kafka_under_replicated_partitions") + " > 0",
+                        underReplicatedCondition(selector),
                         "15m",
                         new Text(
                                 "{{ $value }} partitions have been under-replicated for longer than a restart takes",
@@ -67,5 +67,9 @@ final class PartitionAlertRules {
                         new Text(
                                 "A replication throttle is set, but no reassignment is in progress",
                                 "Remove it: replicas that fall behind cannot catch up under it.")));
+    }
+
+    static String underReplicatedCondition(Selector selector) {
+        return selector.total("kafka_under_replicated_partitions") + " > 0";
     }
 }

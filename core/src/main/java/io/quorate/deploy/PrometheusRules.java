@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * Prometheus alerting rules for the metrics of {@code io.quorate.health.metrics.ClusterMetrics}. Each alert states the problem and the
- * remedy. If a cluster cannot be observed, a separate alert fires, so missing data is never mistaken for health.
+ * remedy. Every health finding that is a warning or critical fires one if it lasts. If a cluster cannot be observed, a separate alert
+ * fires, so missing data is never mistaken for health.
  */
 public final class PrometheusRules {
     private static final String FILE = "quorate-alerts.yml";
@@ -16,7 +17,8 @@ public final class PrometheusRules {
 
     /**
      * {@return a file with rules that apply to every cluster that Prometheus scrapes} The same file is on the class path as
-     * {@code io/quorate/health/quorate-alerts.yml}.
+     * {@code io/quorate/health/quorate-alerts.yml}. These rules know a cluster by its {@code cluster} label or, without one, by its
+     * {@code job}. They forget it a day after its last monitor has stopped reporting, whereas those of {@link #of} never do.
      */
     public static RenderedFile forAnyCluster() {
         return file("quorate", rules(Selector.ANY_CLUSTER));
@@ -39,6 +41,7 @@ public final class PrometheusRules {
     private static List<AlertRule> rules(Selector selector) {
         List<AlertRule> rules = new ArrayList<>();
         rules.addAll(HealthAlertRules.of(selector));
+        rules.addAll(FindingAlertRules.of(selector));
         rules.addAll(NodeAlertRules.of(selector));
         rules.addAll(PartitionAlertRules.of(selector));
         rules.addAll(GroupAlertRules.of(selector));

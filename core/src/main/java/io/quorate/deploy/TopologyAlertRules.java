@@ -20,7 +20,8 @@ final class TopologyAlertRules {
         if (topology.quorum() != QuorumKind.ZOOKEEPER) {
             rules.add(fewerThanDeclared(
                     "KafkaFewerVotersThanDeclared",
-                    "sum(" + selector.series("kafka_quorum_voters") + ")",
+                    // Each monitor reports all voters, so those of several monitors must not be added up.
+                    "sum without (state) (" + selector.series("kafka_quorum_voters") + ")",
                     topology.controllers().size()));
         }
         return rules;

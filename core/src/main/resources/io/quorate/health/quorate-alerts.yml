@@ -2,13 +2,13 @@ groups:
 - name: quorate
   rules:
   - alert: KafkaHealthNotReported
-    expr: "absent(kafka_health_snapshot_age_seconds)"
+    expr: "(max by (cluster) (max_over_time(kafka_health_snapshot_age_seconds{cluster!=\"\"}[1d])) unless on (cluster) kafka_health_snapshot_age_seconds{cluster!=\"\"}) or (max by (job) (max_over_time(kafka_health_snapshot_age_seconds{cluster=\"\"}[1d])) unless on (job) kafka_health_snapshot_age_seconds{cluster=\"\"}) or on () absent(kafka_health_snapshot_age_seconds)"
     for: "5m"
     labels:
       severity: critical
     annotations:
       summary: "No health metrics are reported for the cluster"
-      action: "Check whether the application that runs the monitor is up and is scraped."
+      action: "Check whether the application that runs the monitor is up and is scraped. If the cluster was retired or renamed, silence this alert for a day, or remove the rules that were generated for it."
   - alert: KafkaHealthBlind
     expr: "kafka_health_snapshot_age_seconds > 60"
     for: "1m"
@@ -41,6 +41,14 @@ groups:
     annotations:
       summary: "{{ $value }} series of {{ $labels.metric }} are over the limit and not shown"
       action: "Raise the limit in ClusterMetrics, or use only the totals."
+  - alert: KafkaHealthFinding
+    expr: "max without (severity) (kafka_health_findings{severity!=\"info\",finding!~\"cluster-unreachable|quorum-unreadable|quorum-without-leader|quorum-degraded|brokers-missing|racks-missing|partitions-offline|partitions-under-min-isr|partitions-at-min-isr|log-dirs-failed|throttles-left-behind\"}) > 0 unless ignoring (severity) (kafka_health_findings{finding=\"log-dirs-filling\"} and ignoring (finding, severity, broker_id, dir, topic) kafka_log_dir_usable_ratio < 0.15) unless ignoring (severity) (kafka_health_findings{finding=\"partitions-under-replicated\"} and ignoring (finding, severity, broker_id, dir, topic) kafka_under_replicated_partitions{topic=\"__total__\"} > 0)"
+    for: "10m"
+    labels:
+      severity: warning
+    annotations:
+      summary: "The monitor reports {{ $labels.finding }}"
+      action: "Read that finding of the monitor: it says what is affected and what to do. docs/health.md lists all findings."
   - alert: KafkaQuorumUnavailable
     expr: "kafka_quorum_available == 0"
     for: "1m"

@@ -71,7 +71,7 @@ class MonitoringFilesTest {
     void rulesOfATopologyKnowHowManyNodesItHas() {
         assertThat(PrometheusRules.of(orders).content())
                 .contains("kafka_cluster_brokers{cluster=\\\"orders\\\"} < 3")
-                .contains("sum(kafka_quorum_voters{cluster=\\\"orders\\\"}) < 3");
+                .contains("sum without (state) (kafka_quorum_voters{cluster=\\\"orders\\\"}) < 3");
     }
 
     @Test

@@ -2,10 +2,10 @@
 package io.quorate.health.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.deploy.GrafanaDashboard;
 import io.quorate.deploy.PrometheusRules;
+import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.GroupStatus;
 import io.quorate.health.monitor.HealthEvent;
@@ -85,7 +85,7 @@ class AlertsTest {
 
     @Test
     void promtoolTakesTheRules() throws Exception {
-        assumePromtool();
+        Promtool.assumeInstalled();
 
         Promtool.Ended ended = Promtool.run(directory, "check", "rules", "quorate-alerts.yml");
 
@@ -177,6 +177,27 @@ class AlertsTest {
                 until));
     }
 
+    /** A letter is a minute: w is a warning, C critical, and a dot no finding. */
+    @ParameterizedTest
+    @CsvSource({
+        "wwwwwwwwwwwwCC.., KafkaHealthFinding, 10, 14",
+        "wCwCwCwCwCwCwC.., KafkaHealthFinding, 10, 14",
+        "wwwwwwww.wwwwwww, none, 0, 0"
+    })
+    void aFindingThatLastsPagesOnceWhateverItsSeverity(String minutes, String alert, int from, int until)
+            throws Exception {
+        assertPasses(Promtool.timeline(
+                scrapes(
+                        minutes,
+                        one -> one == '.'
+                                ? ""
+                                : "kafka_health_findings{finding=\"transactions-hanging\",severity=\""
+                                        + (one == 'w' ? "warning" : "critical") + "\"} 1"),
+                alert,
+                from,
+                until));
+    }
+
     @Test
     void aNodeWhoseLabelsAlternatePagesOnce() throws Exception {
         assertPasses(Promtool.timeline(
@@ -225,13 +246,7 @@ class AlertsTest {
     }
 
     private void assertPasses(String test) throws Exception {
-        assumePromtool();
-        Files.writeString(directory.resolve("test.yml"), test);
-
-        Promtool.Ended ended = Promtool.run(directory, "test", "rules", "test.yml");
-
-        assertThat(ended.exitCode()).as(ended.out()).isZero();
-        assertThat(ended.out()).contains("SUCCESS");
+        Promtool.assertPasses(directory, test);
     }
 
     static Stream<Arguments> faults() {
@@ -295,6 +310,7 @@ class AlertsTest {
                                         Faults.group("billing", GroupStatus.REWOUND, 90),
                                         Faults.group("nightly", GroupStatus.LAGGING, 7)),
                         "KafkaGroupRewound"),
+                Arguments.of("a transaction hangs, and blocks no group yet", hanging(), List.of("KafkaHealthFinding")),
                 fault("partitions are moved for an hour", Faults.none().moving("orders", 0)),
                 fault("throttled replicas without a rate", Faults.none().throttleLeft("orders")),
                 fault(
@@ -322,6 +338,21 @@ class AlertsTest {
         }
     }
 
+    private static String hanging() {
+        HealthSnapshot healthy = Faults.none().snapshot();
+        OpenTransaction transaction = new OpenTransaction(
+                new TopicPartition("orders", 0),
+                new OpenTransaction.Writer(8, 0, 0, Optional.empty()),
+                OpenTransaction.Standing.HANGING,
+                5,
+                Faults.NOW.minusSeconds(3600),
+                Set.of());
+        return scraped(
+                HealthSnapshot.builder(healthy.health().withTransactions(List.of(transaction), Faults.NOW), Faults.NOW)
+                        .state(healthy.state().orElseThrow())
+                        .build());
+    }
+
     private static String old() {
         Scrapes scrapes = new Scrapes();
         scrapes.see(Faults.none().snapshot());
@@ -331,12 +362,10 @@ class AlertsTest {
 
     /** A scrape in which every meter has a series. */
     private static String everything() {
-        return scraped(Faults.none().dead(3).moving("orders", 0).snapshot());
-    }
-
-    private static void assumePromtool() {
-        Optional<Path> tool = Promtool.found();
-        assumeTrue(tool.isPresent(), "promtool (Debian package prometheus) is not installed; .ci/run fetches it");
+        Scrapes scrapes = new Scrapes();
+        scrapes.limited(settings -> settings.cluster("orders"));
+        scrapes.see(Faults.none().dead(3).moving("orders", 0).snapshot());
+        return scrapes.scrape();
     }
 
     private static Map<String, Set<String>> labels(String scrape) {

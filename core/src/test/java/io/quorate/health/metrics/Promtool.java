@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.metrics;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +33,21 @@ final class Promtool {
                 .map(directory -> directory.resolve("promtool"))
                 .filter(Files::isExecutable)
                 .findFirst();
+    }
+
+    static void assumeInstalled() {
+        assumeTrue(found().isPresent(), "promtool (Debian package prometheus) is not installed; .ci/run fetches it");
+    }
+
+    /** Runs a unit test of the rules in the directory's {@code quorate-alerts.yml}. */
+    static void assertPasses(Path directory, String test) throws IOException, InterruptedException {
+        assumeInstalled();
+        Files.writeString(directory.resolve("test.yml"), test);
+
+        Ended ended = run(directory, "test", "rules", "test.yml");
+
+        assertThat(ended.exitCode()).as(ended.out()).isZero();
+        assertThat(ended.out()).contains("SUCCESS");
     }
 
     record Ended(int exitCode, String out) {}
@@ -137,12 +155,12 @@ final class Promtool {
         return test.toString();
     }
 
-    private static List<String> samples(String scrape) {
+    static List<String> samples(String scrape) {
         return scrape.lines().filter(line -> line.startsWith("kafka_")).collect(Collectors.toList());
     }
 
     /** The value; nothing stands for none. */
-    private static String number(String sample) {
+    static String number(String sample) {
         String value = sample.substring(sample.lastIndexOf(' ') + 1);
         return value.equals("NaN") ? "_" : value;
     }
