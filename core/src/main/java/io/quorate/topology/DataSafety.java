@@ -7,7 +7,10 @@ public enum DataSafety {
     SAFE,
     /** A replica with the records is guaranteed to survive only if every ISR was full before the failure. */
     SAFE_IF_ISR_WAS_FULL,
-    /** Some partitions lose all replicas: their records can be recovered only from the lost disks. */
+    /**
+     * Some partitions lose all replicas, and their records can be recovered only from the lost disks; or the cluster loses all
+     * controllers, and with them its topics.
+     */
     ON_LOST_NODES;
 
     /** {@return a human-readable statement of whether the data is safe} */

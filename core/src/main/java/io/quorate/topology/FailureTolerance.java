@@ -25,6 +25,8 @@ import java.util.TreeSet;
  *   <li>If the ISR was full before the failure, acknowledged records survive as long as one replica remains. Even if the ISR had shrunk,
  *       acknowledged records survive if fewer than {@code min.insync.replicas} replicas are lost.
  *   <li>The quorum is kept while more than half of the controllers are left.
+ *   <li>Records need the metadata of their topics, so none are safe if every controller loses its disk. Empty controllers can erase
+ *       the brokers' copies of the metadata log, from which only a person can restore it.
  * </ol>
  *
  * <p>Data is safe only if no controller votes with an empty disk. A dynamic quorum ensures that once its founding files are replaced by
@@ -33,6 +35,9 @@ import java.util.TreeSet;
  */
 public final class FailureTolerance {
     private static final int MAX_LOST_BROKERS_IN_TABLE = 3;
+    private static final String ONLY_CONTROLLER =
+            " Losing the only controller's disk loses every topic, unless a broker's copy of the"
+                    + " metadata log is restored first (docs/on-call.md#controller-disks-are-lost).";
 
     private final ClusterTopology topology;
     private final RackSpread spread;
@@ -55,9 +60,9 @@ public final class FailureTolerance {
     }
 
     /**
-     * Returns the worst-case outcome of a failure of the given size. A controller without a rack, such as a dedicated controller of a
-     * topology that was read from a cluster, is assumed to be outside the lost racks. {@link #table()} and {@link ClusterTopology#check()}
-     * say when the outcome depends on that.
+     * Returns the worst-case outcome of a failure of the given size. A broker without a rack may be in any rack, so it is lost with each.
+     * A dedicated controller without a rack, as in a topology that was read from a cluster, is assumed to be outside the lost racks.
+     * {@link #table()} and {@link ClusterTopology#check()} say when the outcome depends on that.
      *
      * @param losses the number of brokers, controllers and racks that fail
      * @return the outcome
@@ -80,12 +85,12 @@ public final class FailureTolerance {
     }
 
     /**
-     * Returns a finding that names the controllers without a rack, if the quorum survives these losses only as long as those controllers
+     * Returns a finding that names the dedicated controllers without a rack, if the quorum survives these losses only as long as those
      * are outside the lost racks.
      */
     Optional<UnknownControllerRacks> unknownRacks(Losses losses) {
         List<Integer> controllersWithoutRack = topology.controllers().stream()
-                .filter(node -> node.rack().isEmpty())
+                .filter(node -> node.rack().isEmpty() && !node.isBroker())
                 .map(TopologyNode::nodeId)
                 .toList();
         boolean decidesQuorum = losses.racks() > 0
@@ -118,9 +123,10 @@ public final class FailureTolerance {
     private Outcome outcome(int lostReplicas, int lostControllers, boolean brokersLost) {
         boolean quorum = topology.quorum() == QuorumKind.ZOOKEEPER || controllers - lostControllers > controllers / 2;
         boolean writes = replicas - lostReplicas >= minIsr && (quorum || !brokersLost);
-        DataSafety data = lostReplicas < minIsr
-                ? DataSafety.SAFE
-                : lostReplicas < replicas ? DataSafety.SAFE_IF_ISR_WAS_FULL : DataSafety.ON_LOST_NODES;
+        boolean isMetadataLost = controllers > 0 && lostControllers >= controllers;
+        DataSafety data = isMetadataLost || lostReplicas >= replicas
+                ? DataSafety.ON_LOST_NODES
+                : lostReplicas < minIsr ? DataSafety.SAFE : DataSafety.SAFE_IF_ISR_WAS_FULL;
         return new Outcome(writes ? Outcome.Writes.ACCEPTED : Outcome.Writes.REFUSED, data, quorum);
     }
 
@@ -128,7 +134,7 @@ public final class FailureTolerance {
 
     /**
      * Returns the most replicas of one partition, controllers and brokers that are lost with the given number of racks. Each maximum is
-     * found separately, so they may come from different racks.
+     * found separately, so they may come from different racks. The brokers without a rack are lost too, with all their roles.
      */
     private RackLoss worstRackLoss(int count) {
         List<String> racks = List.copyOf(topology.racks());
@@ -148,7 +154,16 @@ public final class FailureTolerance {
                 .limit(count)
                 .mapToInt(Integer::intValue)
                 .sum();
-        return new RackLoss(spread.maxReplicasInLostRacks(count, brokers), lostVoters, lostBrokers);
+        List<TopologyNode> withoutRack = topology.brokers().stream()
+                .filter(node -> count > 0 && node.rack().isEmpty())
+                .toList();
+        return new RackLoss(
+                spread.maxReplicasInLostRacks(count, brokers) + withoutRack.size(),
+                lostVoters
+                        + (int) withoutRack.stream()
+                                .filter(TopologyNode::isController)
+                                .count(),
+                lostBrokers + withoutRack.size());
     }
 
     private static int countInRack(List<TopologyNode> nodes, String rack) {
@@ -208,11 +223,15 @@ public final class FailureTolerance {
                                 .orElse("");
         return "Writes tolerate " + Text.count(brokersForWrites(), "broker failure")
                 + "; acknowledged data survives " + Text.count(brokersForData(), "lost broker")
-                + " (including disks) at any time, and " + (replicas - 1) + " if every ISR was full"
+                + " (including disks) at any time, and "
+                + maxLostBrokersWhile(count -> after(Losses.brokers(count)).data() != DataSafety.ON_LOST_NODES)
+                + " if every ISR was full"
                 + (controllers == 0
                         ? ""
                         : "; the quorum tolerates " + Text.count(controllersForQuorum(), "controller failure"))
-                + "." + racks + dataSafetyCondition().map(text -> " " + text).orElse("");
+                + "."
+                + (controllers == 1 ? ONLY_CONTROLLER : "") + racks
+                + dataSafetyCondition().map(text -> " " + text).orElse("");
     }
 
     /**

@@ -2,7 +2,10 @@
 package io.quorate.topology;
 
 import io.quorate.internal.text.Text;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -85,6 +88,21 @@ final class GeneratedFileGuard {
                     + node.host() + " does not have the " + (hasNonComposeHost ? "address" : "settings")
                     + " of a generated service, so it could get an empty volume." + OWN_MANIFEST_REMEDY
                     + " If its Compose file was generated, pass the topology of that file to changeFrom.");
+        }
+    }
+
+    /** A host names a node's service and its volumes, so of two nodes on one host, the file would keep only the last. */
+    static void requireOwnComposeHosts(ClusterTopology topology) {
+        Map<String, TopologyNode> byHost = new HashMap<>();
+        for (TopologyNode node : topology.nodes().values()) {
+            TopologyNode other = byHost.putIfAbsent(node.host().toLowerCase(Locale.ROOT), node);
+            if (other != null) {
+                throw new IllegalArgumentException("Cannot generate a Compose file: nodes " + other.nodeId() + " and "
+                        + node.nodeId() + " both have the host " + node.host()
+                        + ", which names a service and its volumes."
+                        + " Give each node its own host, or leave it out to get kafka-ID. If a container already runs under"
+                        + " that name, keep it for the node that it runs.");
+            }
         }
     }
 }

@@ -10,6 +10,7 @@ public sealed interface NodeFinding extends TopologyFinding
                 NodeFinding.EphemeralStorage,
                 NodeFinding.UnencryptedListener,
                 NodeFinding.UnreachableBrokers,
+                NodesShareAddress,
                 OpenControllerListener,
                 PropertyFinding,
                 UnknownControllerRacks {

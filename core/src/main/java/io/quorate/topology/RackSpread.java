@@ -71,7 +71,7 @@ final class RackSpread {
         return Math.min(replicas, lostGuaranteedReplicas + Math.min(leftoverReplicas, racksThatMayLoseLeftover));
     }
 
-    /** Returns the most replicas that one partition can have in any {@code lostRackCount} racks. */
+    /** Returns the most replicas that one partition can have on the brokers that are known to be in any {@code lostRackCount} racks. */
     int maxReplicasInLostRacks(int lostRackCount, Map<String, Integer> brokersPerRack) {
         if (!allBrokersHaveRacks) {
             // No spread is assumed, so every broker of the largest racks may hold a replica.

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Finds the risks of a valid topology, for {@link ClusterTopology#check}: in its controllers, racks, durability, storage, listeners and
- * properties. It does not contact the cluster, and refuses nothing. The findings are sorted with the most severe first.
+ * Finds the risks of a valid topology, for {@link ClusterTopology#check}: in its controllers, racks, durability, storage, addresses, listeners
+ * and properties. It does not contact the cluster, and refuses nothing. The findings are sorted with the most severe first.
  */
 final class TopologyChecks {
     private static final int USUAL_REPLICAS = 3;
@@ -38,6 +38,7 @@ final class TopologyChecks {
         checks.checkRacks();
         checks.checkDurability();
         checks.checkStorage();
+        checks.findings.addAll(NodesShareAddress.find(topology));
         checks.checkExternalListeners();
         OpenControllerListeners.find(topology.settingsOfNodes())
                 .forEach(listener -> checks.findings.add(new OpenControllerListener(listener)));

@@ -18,7 +18,8 @@ record UnknownControllerRacks(List<Integer> nodeIds) implements NodeFinding {
     @Override
     public String message() {
         return "no rack is known for " + Text.named("controller", nodeIds)
-                + ": if a rack holds at least half of the controllers, its loss stops the quorum and the writes";
+                + ": if a rack holds at least half of the controllers, its loss stops the quorum and the writes,"
+                + " and if it holds all, the topics are at risk too";
     }
 
     @Override

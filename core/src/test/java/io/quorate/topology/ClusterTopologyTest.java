@@ -384,8 +384,7 @@ class ClusterTopologyTest {
                 .brokers(6)
                 .build();
 
-        assertThat(topology.failureTolerance().after(Losses.racks(1)).data())
-                .isEqualTo(DataSafety.SAFE_IF_ISR_WAS_FULL);
+        assertThat(topology.failureTolerance().after(Losses.racks(1)).data()).isEqualTo(DataSafety.ON_LOST_NODES);
     }
 
     @Test

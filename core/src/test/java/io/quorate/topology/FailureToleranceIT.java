@@ -267,7 +267,9 @@ class FailureToleranceIT {
                     .max()
                     .orElseThrow();
             int replicas = durability.replicationFactor();
-            return most >= replicas
+            boolean hasMetadata =
+                    cluster.topology().controllers().stream().anyMatch(node -> !lost.contains(node.nodeId()));
+            return most >= replicas || !hasMetadata
                     ? DataSafety.ON_LOST_NODES
                     : most >= durability.minInSyncReplicas() ? DataSafety.SAFE_IF_ISR_WAS_FULL : DataSafety.SAFE;
         }
