@@ -335,6 +335,15 @@ class ClusterTopologyTest {
         assertThat(separate().check()).isEmpty();
     }
 
+    @Test
+    void aPropertyOutsideKafkasRangeIsRefused() {
+        assertThatThrownBy(() ->
+                        builder().combined(1).property("num.partitions", "0").build())
+                .hasMessageContaining("num.partitions=0: expected at least 1");
+        assertThat(builder().combined(1).property("num.partitions", "1").build().properties())
+                .containsKey("num.partitions");
+    }
+
     @ParameterizedTest
     @CsvSource({"1,ACCEPTED,SAFE,true", "2,REFUSED,SAFE_IF_ISR_WAS_FULL,true", "3,REFUSED,ON_LOST_NODES,true"})
     void brokersThatAreLost(int count, Writes writes, DataSafety data, boolean quorum) {

@@ -28,15 +28,16 @@ final class DurabilityRules implements Rules {
                                 + " records that it lacks",
                         "Set " + UNCLEAN + "=false");
             }
-            if (reportIfReplicasExceedBrokers(node, brokers, findings)) {
-                continue;
-            }
+            boolean exceedsBrokers = reportIfReplicasExceedBrokers(node, brokers, findings);
             if (brokers.orElse(0) == 1) {
                 reportSingleBroker(node, cluster, findings);
             } else {
-                checkReplicationFactor(node, brokers, findings);
+                checkReplicationFactor(node, cluster, findings);
             }
-            checkMinIsr(node, brokers, findings);
+            // The fix of K32 lowers a min ISR that is too high, but raises none.
+            if (!exceedsBrokers || node.number(MIN_ISR, 1).orElse(2) < 2) {
+                checkMinIsr(node, brokers, findings);
+            }
         }
     }
 
@@ -73,7 +74,8 @@ final class DurabilityRules implements Rules {
         }
     }
 
-    private static void checkReplicationFactor(KafkaNode node, OptionalInt brokers, LintFindingCollector findings) {
+    private static void checkReplicationFactor(KafkaNode node, LintedCluster cluster, LintFindingCollector findings) {
+        OptionalInt brokers = cluster.exactBrokerCount();
         int wanted = Math.min(RECOMMENDED_REPLICAS, brokers.orElse(RECOMMENDED_REPLICAS));
         OptionalInt replicas = node.number(REPLICAS, 1);
         if (replicas.orElse(wanted) < wanted) {
@@ -84,7 +86,8 @@ final class DurabilityRules implements Rules {
                     node.describeValue(REPLICAS, replicas.getAsInt())
                             + ": topics that use the default replication factor can be lost with a single broker",
                     (brokers.isPresent() ? "Set " : "If there are three brokers or more, set ") + REPLICAS + "="
-                            + wanted + LintRemedies.REASSIGN);
+                            + wanted + LintRemedies.REASSIGN
+                            + InternalTopicRules.adviceForThreeReplicas(node, cluster));
         }
     }
 

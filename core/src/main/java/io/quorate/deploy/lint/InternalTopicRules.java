@@ -81,7 +81,7 @@ final class InternalTopicRules implements Rules {
                                 + ": a misspelled name creates a new topic",
                         "Set " + AUTO_CREATE + "=false, once no application relies on it");
             }
-            checkInternalTopics(node, brokers, cluster.isWhole(), findings);
+            checkInternalTopics(node, brokers, cluster.hasAllNodes(), findings);
         }
     }
 
@@ -93,30 +93,32 @@ final class InternalTopicRules implements Rules {
      * partial cluster, it is the number of brokers that the node's settings imply, up to 3.
      */
     private static void checkInternalTopics(
-            KafkaNode node, int brokers, boolean isWhole, LintFindingCollector findings) {
+            KafkaNode node, int brokers, boolean hasAllNodes, LintFindingCollector findings) {
         Map<String, List<InternalTopic>> tooMany = new LinkedHashMap<>();
         Map<String, List<InternalTopic>> tooFew = new LinkedHashMap<>();
         boolean hasThreeBrokers = brokers >= DEFAULT_REPLICAS;
         int targetReplicas =
-                hasThreeBrokers ? DEFAULT_REPLICAS : isWhole ? 1 : Math.min(DEFAULT_REPLICAS, impliedBrokers(node));
+                hasThreeBrokers ? DEFAULT_REPLICAS : hasAllNodes ? 1 : Math.min(DEFAULT_REPLICAS, impliedBrokers(node));
         for (InternalTopic topic : TOPICS) {
             OptionalInt replicas = node.number(topic.replicas(), DEFAULT_REPLICAS);
             if (!topic.appliesTo(node) || replicas.isEmpty()) {
                 continue;
             }
             OptionalInt minIsr = topic.minIsr(node);
-            if (isWhole && replicas.getAsInt() > brokers) {
+            if (hasAllNodes && replicas.getAsInt() > brokers) {
                 tooMany.computeIfAbsent(valueSource(node, topic.replicas()), _ -> new ArrayList<>())
                         .add(topic);
-            } else if (isWhole
+            } else if (hasAllNodes
                     && minIsr.orElse(1) > replicas.getAsInt()
                     && !node.image
                             .kafkaRelease()
                             .filter(kafka -> !kafka.isBefore(3, 7))
                             .isPresent()) {
                 // The release is before 3.7, or unknown.
-                reportMinIsrAboveReplicas(node, topic, replicas.getAsInt(), findings);
-            } else if ((targetReplicas > 1 && replicas.getAsInt() == 1)
+                reportMinIsrAboveReplicas(node, topic, replicas.getAsInt(), hasThreeBrokers, findings);
+                continue;
+            }
+            if ((targetReplicas > 1 && replicas.getAsInt() == 1)
                     || (targetReplicas == DEFAULT_REPLICAS && minIsr.orElse(2) == 1)) {
                 tooFew.computeIfAbsent(valueSource(node, topic.keyToReport(node)), _ -> new ArrayList<>())
                         .add(topic);
@@ -172,15 +174,19 @@ final class InternalTopicRules implements Rules {
     }
 
     private static void reportMinIsrAboveReplicas(
-            KafkaNode node, InternalTopic topic, int replicas, LintFindingCollector findings) {
+            KafkaNode node, InternalTopic topic, int replicas, boolean hasThreeBrokers, LintFindingCollector findings) {
+        // A lower min ISR would leave too little redundancy for three brokers, which K13 would report next.
+        String fix = hasThreeBrokers
+                ? "Set " + topic.replicas() + "=" + Math.max(replicas, DEFAULT_REPLICAS) + " and " + topic.minIsr()
+                        + "=" + DEFAULT_MIN_ISR + reassignmentAdvice(DEFAULT_REPLICAS)
+                : "Set " + topic.minIsr() + "=" + Math.max(1, replicas - 1);
         findings.error(
                 LintRule.K14,
                 node,
                 topic.minIsr(),
                 node.describeValue(topic.minIsr(), topic.minIsr(node).orElse(DEFAULT_MIN_ISR)) + ", but the topic has "
                         + Text.count(replicas, "replica") + ": " + topic.users() + " cannot work before Kafka 3.7",
-                "Set " + topic.minIsr() + "=" + Math.max(1, replicas - 1)
-                        + existingTopicsAdvice(List.of(topic.name())));
+                fix + existingTopicsAdvice(List.of(topic.name())));
     }
 
     /** Examples for one broker set these to 1, and so do some images. */
@@ -192,6 +198,36 @@ final class InternalTopicRules implements Rules {
             LintFindingCollector findings) {
         List<String> keys =
                 topics.stream().map(topic -> topic.keyToReport(node)).toList();
+        String breaks = describeValues(node, keys) + ": the loss of one broker breaks " + dependentFeatures(topics);
+        String fix = redundantSettings(node, topics, targetReplicas);
+        if (hasThreeBrokers) {
+            findings.error(LintRule.K13, node, keys.getFirst(), breaks, "Set " + fix);
+        } else {
+            findings.warning(
+                    LintRule.K13,
+                    node,
+                    keys.getFirst(),
+                    breaks,
+                    "If there are " + targetReplicas + " brokers or more, set " + fix);
+        }
+    }
+
+    /**
+     * Returns what to add to the advice to use three replicas by default. While nothing suggests three brokers, K13 does not ask for as many
+     * replicas, so it would otherwise do so only after that advice was followed.
+     */
+    static String adviceForThreeReplicas(KafkaNode node, LintedCluster cluster) {
+        if (cluster.hasAllNodes() || Math.max(impliedBrokers(node), cluster.knownBrokers()) >= DEFAULT_REPLICAS) {
+            return "";
+        }
+        List<InternalTopic> topics = TOPICS.stream()
+                .filter(topic -> topic.appliesTo(node))
+                .filter(topic -> topic.hasOneReplica(node) || topic.minIsr(node).orElse(DEFAULT_MIN_ISR) == 1)
+                .toList();
+        return topics.isEmpty() ? "" : "; in that case, also set " + redundantSettings(node, topics, DEFAULT_REPLICAS);
+    }
+
+    private static String redundantSettings(KafkaNode node, List<InternalTopic> topics, int targetReplicas) {
         List<String> fixes = new ArrayList<>();
         List<String> altered = new ArrayList<>();
         for (InternalTopic topic : topics) {
@@ -203,19 +239,11 @@ final class InternalTopicRules implements Rules {
                 altered.add(topic.name());
             }
         }
-        String breaks = describeValues(node, keys) + ": the loss of one broker breaks " + dependentFeatures(topics);
-        String fix = Text.and(fixes) + "; if an existing topic has fewer than " + targetReplicas
-                + " replicas, add them with a reassignment" + existingTopicsAdvice(altered);
-        if (hasThreeBrokers) {
-            findings.error(LintRule.K13, node, keys.getFirst(), breaks, "Set " + fix);
-        } else {
-            findings.warning(
-                    LintRule.K13,
-                    node,
-                    keys.getFirst(),
-                    breaks,
-                    "If there are " + targetReplicas + " brokers or more, set " + fix);
-        }
+        return Text.and(fixes) + reassignmentAdvice(targetReplicas) + existingTopicsAdvice(altered);
+    }
+
+    private static String reassignmentAdvice(int replicas) {
+        return "; if an existing topic has fewer than " + replicas + " replicas, add them with a reassignment";
     }
 
     /** Kafka copies the min ISR into an internal topic when it creates it. */

@@ -15,9 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** One broker or controller, as far as the linted files describe it. The readers fill in its fields, and the rules read them. */
 final class KafkaNode {
@@ -189,6 +191,21 @@ final class KafkaNode {
         return isSet("zookeeper.connect") && !isSet("process.roles");
     }
 
+    /** Whether the node is known to have neither roles nor a ZooKeeper ensemble, although its image supplies no mode. K04 reports that. */
+    boolean lacksMode() {
+        return stockEntryPoint
+                && image.facts.isTrue("modeless")
+                && hasAllVariables
+                && !isEditedByScript
+                && isKnownUnset("process.roles")
+                && isKnownUnset("zookeeper.connect");
+    }
+
+    /** Some images take an id from a command instead of its variable. */
+    boolean mayTakeIdFromCommand() {
+        return variables.keySet().stream().anyMatch(variable -> variable.endsWith("_ID_COMMAND"));
+    }
+
     /**
      * Listeners by name, in upper case, as Kafka reads them. It takes {@code controller.listener.names} as written, so only a name in
      * upper case there matches one of these.
@@ -216,8 +233,35 @@ final class KafkaNode {
         if (!stockEntryPoint || !image.isKnown() || image.prefix().isEmpty()) {
             return advice;
         }
-        return PROPERTY.matcher(advice)
+        String rewritten = PROPERTY.matcher(advice)
                 .replaceAll(property -> Matcher.quoteReplacement(image.variable(property.group(1)) + "="));
+        return rewritten.equals(advice) ? advice : rewritten + adviceToKeepImageDefaults(rewritten);
+    }
+
+    /**
+     * The first variable makes some images drop their whole default configuration, so a fix that sets one must name the rest. It leaves out
+     * a log dir that is on no volume, because K17 names a better one.
+     */
+    private String adviceToKeepImageDefaults(String advice) {
+        Map<String, String> defaults = new TreeMap<>(image.facts.below("untold"));
+        List<Mount> mounts = Mount.of(this);
+        // The defaults would override the settings of a variable or a mounted file that was not read.
+        boolean mayBeConfigured = !isComplete
+                || !hasAllVariables
+                || mounts.stream().anyMatch(mount -> mount.path().matches(".*(/config/?|server\\.properties)"));
+        if (defaults.isEmpty() || mayBeConfigured || !settings.values().stream().allMatch(LintedSetting::ofImage)) {
+            return "";
+        }
+        if (mounts.stream().noneMatch(mount -> list("log.dirs").stream().anyMatch(mount::containsDir))) {
+            defaults.remove("log.dirs");
+        }
+        defaults.keySet().removeIf(key -> advice.contains(image.variable(key) + "="));
+        return defaults.entrySet().stream()
+                .map(entry -> image.variable(entry.getKey()) + "=" + entry.getValue())
+                .collect(Collectors.joining(
+                        ", ",
+                        "; any such variable replaces the image's entire default configuration, so also set ",
+                        ""));
     }
 
     String describe() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.text.Hosts;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -15,11 +16,17 @@ import java.util.stream.Stream;
  * @param found everything that was read from the files, including Services and other clusters
  * @param brokers the brokers among its nodes; kept, like the workloads, because rules ask for them once per node
  * @param workloads the Kubernetes workloads that hold no nodes of other clusters
- * @param isWhole whether the files are known to hold all nodes. A properties file describes only one node, and a Compose file may be for
- *     one machine of several
+ * @param hasAllNodes whether the files are known to hold all nodes. A properties file describes only one node, and a Compose file may be
+ *     for one machine of several
+ * @param isWhole whether they hold all nodes, and also give each of them its roles or a ZooKeeper ensemble
  */
 record LintedCluster(
-        List<KafkaNode> nodes, Manifests found, List<KafkaNode> brokers, List<Workload> workloads, boolean isWhole) {
+        List<KafkaNode> nodes,
+        Manifests found,
+        List<KafkaNode> brokers,
+        List<Workload> workloads,
+        boolean hasAllNodes,
+        boolean isWhole) {
     LintedCluster(List<KafkaNode> nodes, Manifests found) {
         this(
                 nodes,
@@ -28,7 +35,8 @@ record LintedCluster(
                 found.workloads.stream()
                         .filter(workload -> nodes.containsAll(workload.nodes()))
                         .toList(),
-                holdsAllNodes(nodes, found));
+                holdsAllNodes(nodes, found),
+                holdsAllNodes(nodes, found) && nodes.stream().noneMatch(KafkaNode::lacksMode));
     }
 
     List<KafkaNode> controllers() {
@@ -41,9 +49,12 @@ record LintedCluster(
                 .toList();
     }
 
-    /** Returns the number of brokers, or empty if the files may not hold all of them. */
+    /**
+     * Returns the number of brokers, or empty if the files may not hold all of them. A node that lacks its roles counts as a broker, so that
+     * a wrong replication factor is reported together with the missing roles.
+     */
     OptionalInt exactBrokerCount() {
-        return isWhole() ? OptionalInt.of(brokers().size()) : OptionalInt.empty();
+        return hasAllNodes ? OptionalInt.of(brokers().size()) : OptionalInt.empty();
     }
 
     /** Returns its nodes and their peers. Files of a dynamic quorum name no voters, but the same bootstrap servers. */
@@ -73,7 +84,8 @@ record LintedCluster(
     }
 
     /**
-     * Whether every node is a container or Strimzi node with a known mode, and no Compose service is global or refers to other machines.
+     * Whether every node is a container or Strimzi node whose mode is known or known to be missing, and no Compose service is global or
+     * refers to other machines.
      */
     private static boolean holdsAllNodes(List<KafkaNode> nodes, Manifests found) {
         Set<String> here = nodes.stream().flatMap(each -> each.hosts.stream()).collect(Collectors.toSet());
@@ -82,7 +94,7 @@ record LintedCluster(
         return !nodes.isEmpty()
                 && nodes.stream()
                         .allMatch(node -> node.origin != KafkaNode.Origin.FILE
-                                && (node.isSet("process.roles") || node.isSet("zookeeper.connect")))
+                                && (node.isSet("process.roles") || node.isSet("zookeeper.connect") || node.lacksMode()))
                 && nodes.stream()
                         .noneMatch(node -> node.service.at("deploy", "mode").is("global")
                                 || refersToOtherMachines(node, here, ids, found));
@@ -98,6 +110,9 @@ record LintedCluster(
         }
         return Voters.of(node).stream()
                 .filter(voter -> !ids.contains(voter.id()) && !here.contains(voter.host()))
+                // A loopback address is the container itself, unless that shares another network.
+                .filter(voter -> !Hosts.isLoopback(voter.host())
+                        || !node.service.at("network_mode").isMissing())
                 .anyMatch(voter -> mayBeOtherMachine(node, voter.host()));
     }
 

@@ -25,6 +25,8 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
         VOLUME,
         /** The root of a volume claim, named or from a template, which has its own file system. A sub-path counts as a volume. */
         CLAIM,
+        /** A Compose volume without a name. After {@code docker compose down}, the service gets a new, empty one. */
+        ANONYMOUS,
         /** Gone with the container or the pod. */
         TEMPORARY,
         /** A file, or what is mounted to be read: no place for records. */
@@ -36,10 +38,14 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
         return kind != Kind.FILE && (dir.equals(own) || dir.equals(path) || dir.startsWith(own + "/"));
     }
 
+    /** Whether the node's next container or pod finds what this one wrote there. */
+    boolean isPersistent() {
+        return kind == Kind.VOLUME || kind == Kind.CLAIM;
+    }
+
     /** Whether the mount could hold a log dir: it is persistent, and its path does not look like one for programs or configuration. */
     boolean isForRecords() {
-        return (kind == Kind.VOLUME || kind == Kind.CLAIM)
-                && !SETTINGS.matcher(path).find();
+        return isPersistent() && !SETTINGS.matcher(path).find();
     }
 
     static List<Mount> of(KafkaNode node) {
@@ -75,13 +81,15 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
         String last = path.substring(path.lastIndexOf('/') + 1);
         boolean readOnly =
                 volume.textOr("").endsWith(":ro") || volume.at("read_only").isTrue();
-        return readOnly
-                        || last.contains(".")
-                        || source.endsWith(".sock")
-                        || path.contains("/secrets")
-                        || path.contains("/certs")
-                ? Kind.FILE
-                : Kind.VOLUME;
+        if (readOnly
+                || last.contains(".")
+                || source.endsWith(".sock")
+                || path.contains("/secrets")
+                || path.contains("/certs")) {
+            return Kind.FILE;
+        }
+        // A variable may stand for both the source and the path.
+        return source.isEmpty() && !path.contains("$") ? Kind.ANONYMOUS : Kind.VOLUME;
     }
 
     private static List<Mount> ofPod(Workload workload) {

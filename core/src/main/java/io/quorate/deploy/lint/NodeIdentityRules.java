@@ -70,13 +70,13 @@ final class NodeIdentityRules implements Rules {
     private static void checkNodeIdMatchesBrokerId(KafkaNode node, LintFindingCollector findings) {
         OptionalInt nodeId = node.number("node.id");
         OptionalInt brokerId = node.number("broker.id");
-        // Kafka compares them since release 3.1, and some images take an id from a command instead of its variable.
+        // Kafka compares them since release 3.1.
         boolean areCompared = node.getsAsWritten("node.id", "broker.id")
                 && node.image
                         .kafkaRelease()
                         .filter(kafka -> kafka.isBefore(3, 1))
                         .isEmpty()
-                && node.variables.keySet().stream().noneMatch(name -> name.endsWith("_ID_COMMAND"));
+                && !node.mayTakeIdFromCommand();
         if (areCompared && nodeId.isPresent() && brokerId.isPresent() && !nodeId.equals(brokerId)) {
             findings.error(
                     LintRule.K01,

@@ -6,10 +6,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Checks that each log dir is on persistent storage that no other node uses: K17, K18, and K28 for a Compose service without a volume. */
+/**
+ * Checks that each log dir and the metadata log are on persistent storage that no other node uses: K17, K18, and K28 for a Compose service
+ * without a volume.
+ */
 final class StorageRules implements Rules {
     private static final String DIRS = "log.dirs";
+    private static final String METADATA_DIR = "metadata.log.dir";
     private static final String DEFAULT_LOG_DIR = "/tmp/kafka-logs";
     private static final String HOST = "$HOSTNAME";
 
@@ -21,19 +26,27 @@ final class StorageRules implements Rules {
                 continue;
             }
             List<Mount> mounts = Mount.of(node);
-            boolean hasStorageMount = mounts.stream()
-                    .anyMatch(mount -> mount.kind() == Mount.Kind.TEMPORARY
-                            || mount.isForRecords()
-                            || logDirs(node).stream().anyMatch(mount::containsDir));
+            boolean hasStorageMount = hasStorageMount(node);
             if (node.origin == KafkaNode.Origin.COMPOSE && !hasStorageMount) {
                 reportNoVolume(node, findings);
             }
             for (String dir : logDirs(node)) {
                 checkLogDir(node, dir, mounts, hasStorageMount, findings);
+            }
+            separateMetadataLogDir(node).ifPresent(dir -> checkMetadataLogDir(node, dir, mounts, findings));
+            for (String dir : dirsWithState(node)) {
                 innermostMount(dir, mounts).ifPresent(mount -> checkSharedVolume(node, dir, mount, owners, findings));
             }
         }
         cluster.workloads().forEach(workload -> checkWorkloadVolumes(workload, findings));
+    }
+
+    /** Whether the node mounts anything that may be meant for records. If so, K17 judges each log dir by its mount. */
+    private static boolean hasStorageMount(KafkaNode node) {
+        return Mount.of(node).stream()
+                .anyMatch(mount -> mount.kind() == Mount.Kind.TEMPORARY
+                        || mount.isForRecords()
+                        || logDirs(node).stream().anyMatch(mount::containsDir));
     }
 
     private static List<String> logDirs(KafkaNode node) {
@@ -43,6 +56,58 @@ final class StorageRules implements Rules {
             }
         }
         return node.isComplete ? List.of(DEFAULT_LOG_DIR) : List.of();
+    }
+
+    /** Returns the directory of a KRaft node's metadata log, if it is known and is none of the log dirs. */
+    private static Optional<String> separateMetadataLogDir(KafkaNode node) {
+        return node.value(METADATA_DIR)
+                .map(String::strip)
+                .filter(dir -> dir.startsWith("/")
+                        && !node.usesZooKeeper()
+                        && !logDirs(node).contains(dir));
+    }
+
+    private static List<String> dirsWithState(KafkaNode node) {
+        return Stream.concat(logDirs(node).stream(), separateMetadataLogDir(node).stream())
+                .toList();
+    }
+
+    /**
+     * The fix never merges the directory into a log dir, because each has a {@code meta.properties} with an id of its own. Nor does it put
+     * one inside a log dir, where a broker refuses any directory that is not a partition's.
+     */
+    private static void checkMetadataLogDir(
+            KafkaNode node, String dir, List<Mount> mounts, LintFindingCollector findings) {
+        String location = "the metadata log is in " + dir;
+        if (node.origin == KafkaNode.Origin.FILE) {
+            if (isTemporary(dir)) {
+                findings.error(
+                        LintRule.K17,
+                        node,
+                        METADATA_DIR,
+                        location + ", which many systems clear at boot",
+                        LintRemedies.afterMove("set " + METADATA_DIR + " to a persistent directory of its own"));
+            }
+            return;
+        }
+        Optional<Mount> mount = innermostMount(dir, mounts);
+        boolean isKept = mount.filter(found -> found.isPersistent() && !isHiddenByImageVolume(node, dir, found))
+                .isPresent();
+        boolean mayBeMountedByVariable =
+                mounts.stream().anyMatch(each -> each.path().contains("$"));
+        if (!isKept && !mayBeMountedByVariable) {
+            String fix =
+                    "put " + METADATA_DIR + " on a persistent volume that Kafka's user can write, outside log.dirs";
+            boolean endsWithProcess =
+                    mount.filter(found -> found.kind() == Mount.Kind.TEMPORARY).isPresent();
+            findings.error(
+                    LintRule.K17,
+                    node,
+                    METADATA_DIR,
+                    location + ", which is on no persistent volume: it is lost with the "
+                            + (isPod(node) ? "pod" : "container"),
+                    endsWithProcess ? LintRemedies.afterDrain(fix) : withDataMoveAdvice(node, fix));
+        }
     }
 
     private static boolean hasDefaultDir(KafkaNode node) {
@@ -89,6 +154,16 @@ final class StorageRules implements Rules {
                     : hasStorageMount || (isTemporary(dir) && !isPod(node))) {
                 reportOutsideVolume(node, dir, mounts, findings);
             }
+        } else if (mount.get().kind() == Mount.Kind.ANONYMOUS) {
+            String path = isHiddenByImageVolume(node, dir, mount.get())
+                    ? node.image.facts.text("volume")
+                    : mount.get().path();
+            report(
+                    node,
+                    mount.get().place(),
+                    describeLocation(node, dir) + ", on an anonymous volume: they are lost after docker compose down",
+                    LintRemedies.afterMove("mount a named volume at " + path),
+                    findings);
         } else if (isHiddenByImageVolume(node, dir, mount.get())) {
             String imageVolume = node.image.facts.text("volume");
             report(
@@ -174,11 +249,13 @@ final class StorageRules implements Rules {
                 .filter(dir -> !isTemporary(dir) && (where.isEmpty() || !dir.startsWith(where + "/")))
                 .findFirst()
                 .orElse(where);
+        boolean hasAnonymousVolume = Mount.of(node).stream().anyMatch(mount -> mount.kind() == Mount.Kind.ANONYMOUS);
         findings.error(
                 LintRule.K28,
                 node,
                 node.place,
-                "no volume is mounted for records: they are lost after docker compose down",
+                (hasAnonymousVolume ? "no named volume" : "no volume")
+                        + " is mounted for records: they are lost after docker compose down",
                 LintRemedies.afterMove("mount a named volume at " + (better.isEmpty() ? DIRS : better)));
     }
 
@@ -288,6 +365,8 @@ final class StorageRules implements Rules {
                     workload.place(workload.spec()),
                     workload.name() + " has no volumeClaimTemplates: records are lost with each pod",
                     LintRemedies.afterDrain("add volumeClaimTemplates, and put log.dirs below the mount"));
+        } else {
+            workload.nodes().stream().limit(1).forEach(node -> checkVolumeIsMounted(workload, node, findings));
         }
         for (Yaml volume : workload.pod().at("volumes").items()) {
             boolean shared = !volume.at("hostPath").isMissing()
@@ -303,11 +382,29 @@ final class StorageRules implements Rules {
         }
     }
 
+    /** A claim or a volume keeps nothing unless Kafka's container mounts it. */
+    private static void checkVolumeIsMounted(Workload workload, KafkaNode node, LintFindingCollector findings) {
+        Yaml templates = workload.spec().at("volumeClaimTemplates");
+        // If the log dirs are unknown, any persistent mount may hold them.
+        boolean lacksMount = logDirs(node).isEmpty()
+                ? !templates.items().isEmpty() && Mount.of(node).stream().noneMatch(Mount::isPersistent)
+                : !hasStorageMount(node);
+        if (lacksMount) {
+            String where = node.image.facts.text("data");
+            findings.error(
+                    LintRule.K18,
+                    workload.place(templates.isMissing() ? workload.container() : templates),
+                    workload.name() + " mounts no volume for records in Kafka's container: they are lost with each pod",
+                    LintRemedies.afterDrain("add a claim to the container's volumeMounts"
+                            + (where.isEmpty() ? "" : " at " + where) + ", and put log.dirs below the mount"));
+        }
+    }
+
     private static boolean isForData(Workload workload, Yaml volume) {
         return workload.nodes().stream()
                 .limit(1)
                 .anyMatch(node -> Mount.of(node).stream()
                         .filter(mount -> volume.at("name").is(mount.source()))
-                        .anyMatch(mount -> logDirs(node).stream().anyMatch(mount::containsDir)));
+                        .anyMatch(mount -> dirsWithState(node).stream().anyMatch(mount::containsDir)));
     }
 }

@@ -92,6 +92,8 @@ final class VoterListRules implements Rules {
                     "For a new cluster, list all controllers, with their node.id" + LintRemedies.KEEP_VOTERS);
         }
         if (known.isEmpty()) {
+            // If all controllers are known, K31 or the comparison below reports such a broker.
+            own.filter(ids::contains).ifPresent(id -> checkVoterIsController(node, idKey, id, findings));
             return;
         }
         Map<String, KafkaNode> controllers = known.get().byId();
@@ -112,6 +114,19 @@ final class VoterListRules implements Rules {
         }
         if (podsHaveDnsNames(cluster)) {
             voters.forEach(voter -> checkVoterAddress(node, voter, cluster, controllers, findings));
+        }
+    }
+
+    private static void checkVoterIsController(KafkaNode node, String idKey, String id, LintFindingCollector findings) {
+        if (node.list("process.roles").equals(List.of("broker"))
+                && node.getsAsWritten("process.roles", idKey, Voters.KEY)
+                && !node.mayTakeIdFromCommand()) {
+            findings.error(
+                    LintRule.K05,
+                    node.placeOf(idKey),
+                    "broker " + id + " is among the voters, but is no controller: it does not start",
+                    "For a new broker, use an id that no controller has; an existing node must keep its id, so add"
+                            + " controller to process.roles if it is one of the current voters, and otherwise list only those");
         }
     }
 

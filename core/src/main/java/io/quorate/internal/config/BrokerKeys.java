@@ -3,6 +3,7 @@ package io.quorate.internal.config;
 
 import io.quorate.internal.file.DataFile;
 import io.quorate.internal.text.NearestName;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Knows which properties the brokers of each release line (such as 3.9) define, and their types. The table, {@code broker-keys.txt}, was
+ * Knows which properties the brokers of each release line (such as 3.9) define, and their types and ranges. The table, {@code broker-keys.txt}, was
  * generated from the brokers' own jars. A release that is newer than the table counts as the newest line in it.
  *
  * <p>Topologies, the lint and upgrade plans check a user's settings here before a broker starts with them. Otherwise a broker would
@@ -76,8 +77,25 @@ public final class BrokerKeys {
 
     private BrokerKeys() {}
 
-    /** A property's type, and the first and the last release line that define it, as indexes into {@link #RELEASE_LINES}. */
-    private record KeyDefinition(String type, int firstLineIndex, int lastLineIndex) {}
+    /** A property's type, the first and the last release line that define it, as indexes into {@link #RELEASE_LINES}, and its range. */
+    private record KeyDefinition(String type, int firstLineIndex, int lastLineIndex, Range range) {}
+
+    /** The values that at least one release accepts. An empty limit stands for none. */
+    private record Range(Optional<BigDecimal> least, Optional<BigDecimal> most) {
+        static Range parse(String least, String most) {
+            return new Range(limit(least), limit(most));
+        }
+
+        private static Optional<BigDecimal> limit(String text) {
+            return text.equals("*") ? Optional.empty() : Optional.of(new BigDecimal(text));
+        }
+
+        Optional<String> expectedIfOutside(BigDecimal value) {
+            return least.filter(limit -> value.compareTo(limit) < 0)
+                    .map(limit -> "at least " + limit)
+                    .or(() -> most.filter(limit -> value.compareTo(limit) > 0).map(limit -> "at most " + limit));
+        }
+    }
 
     /** What the table says about setting a key on a release. */
     public enum Verdict {
@@ -216,6 +234,19 @@ public final class BrokerKeys {
         };
     }
 
+    /**
+     * Checks a number against the range of its property. It fails only if every release that has the property refuses it.
+     *
+     * @return what was expected, such as "at least 1"; empty if the value passes, or is no number
+     */
+    public static Optional<String> expectedIfOutOfRange(String key, String value) {
+        KeyDefinition definition = DEFINITIONS.get(key);
+        String text = value.strip();
+        return definition != null && text.matches("[+-]?\\d{1,100}(\\.\\d{1,100})?")
+                ? definition.range().expectedIfOutside(new BigDecimal(text))
+                : Optional.empty();
+    }
+
     private static Optional<String> expectedIfNotInteger(String text, long maxValue) {
         if (!text.matches("[+-]?\\d{1,100}")) {
             return Optional.of("an integer");
@@ -267,7 +298,7 @@ public final class BrokerKeys {
 
     /**
      * Returns the definitions by key, and fills {@link #RELEASE_LINES}. The file has one row {@code lines 2.1 2.2 ...}, and then a row
-     * {@code KEY TYPE FIRST_LINE LAST_LINE} for each property.
+     * {@code KEY TYPE FIRST_LINE LAST_LINE LEAST MOST} for each property.
      */
     private static Map<String, KeyDefinition> readLinesAndDefinitions() {
         Map<String, KeyDefinition> keys = new TreeMap<>();
@@ -283,7 +314,10 @@ public final class BrokerKeys {
                     keys.put(
                             parts[0],
                             new KeyDefinition(
-                                    parts[1], RELEASE_LINES.indexOf(parts[2]), RELEASE_LINES.indexOf(parts[3])));
+                                    parts[1],
+                                    RELEASE_LINES.indexOf(parts[2]),
+                                    RELEASE_LINES.indexOf(parts[3]),
+                                    Range.parse(parts[4], parts[5])));
                 });
         return keys;
     }

@@ -9,26 +9,18 @@ import java.util.regex.Pattern;
 
 /** Follows the lint as a user would: each value that an advice names is written into the Compose file. */
 final class Advice {
-    private static final Pattern VARIABLE = Pattern.compile("\\b(KAFKA_[A-Z_]+)=([^\\s,;]+)");
+    private static final Pattern VARIABLE = Pattern.compile("\\b(KAFKA_[A-Z_]+)=(\\S+?)(?=[,;]?(\\s|$))");
     private static final String ENVIRONMENT = "    environment:\n";
-    private static final int MOST_ROUNDS = 5;
 
     private Advice() {}
 
+    /** Follows the findings of one run, because a user should need no second one. */
     static EditedFile followed(EditedFile file) {
-        EditedFile current = file;
-        for (int round = 0; round < MOST_ROUNDS; round++) {
-            EditedFile next = current;
-            for (LintFinding finding : current.findings()) {
-                next = write(next, finding.remedy());
-            }
-            if (next.text().equals(current.text())) {
-                return current;
-            }
-            current = next;
+        EditedFile followed = file;
+        for (LintFinding finding : file.findings()) {
+            followed = write(followed, finding.remedy());
         }
-        throw new IllegalStateException(
-                "The advice never ends: " + current.report().describe());
+        return followed;
     }
 
     private static EditedFile write(EditedFile file, String fix) {

@@ -50,7 +50,7 @@ class ClusterSizeTest {
     void threeReplicasOnOneBrokerAreNone() {
         EditedFile followed = EditedFile.found("advice-followed.yml");
 
-        assertThat(followed.verdicts()).containsExactly("ERROR K32");
+        assertThat(followed.verdicts()).containsExactly("WARNING K12", "ERROR K32");
         assertThat(followed.fixedBy(LintRule.K32))
                 .containsExactly(
                         "Run 3 brokers, or set KAFKA_DEFAULT_REPLICATION_FACTOR=1 and KAFKA_MIN_INSYNC_REPLICAS=1");
@@ -109,6 +109,17 @@ class ClusterSizeTest {
                         .fixedBy(LintRule.K12))
                 .hasSize(2)
                 .allMatch(fix -> fix.startsWith("If there are three brokers or more, set "));
+    }
+
+    @Test
+    void theAdviceForThreeReplicasNamesTheOffsetsTopicUnlessK13Does() {
+        String offsets = "offsets.topic.replication.factor=";
+        EditedFile lone = EditedFile.properties("process.roles=broker", "node.id=4", "log.dirs=/data", offsets + 1);
+        EditedFile ofThree = lone.and("transaction.state.log.replication.factor=3\n");
+
+        assertThat(lone.fixedBy(LintRule.K12)).anyMatch(fix -> fix.contains(offsets + 3));
+        assertThat(ofThree.fixedBy(LintRule.K13)).anyMatch(fix -> fix.contains(offsets + 3));
+        assertThat(ofThree.fixedBy(LintRule.K12)).noneMatch(fix -> fix.contains(offsets));
     }
 
     @Test

@@ -169,12 +169,9 @@ class CopiedFilesTest {
     }
 
     @Test
-    void aLoneFileIsNotCheckedForMissingKeysOrRanges() {
-        assertThat(COMBINED.without("node.id=2\n")
-                        .and("num.partitions=0\n")
-                        .report()
-                        .hasErrors())
-                .isFalse();
+    void aLoneFileIsCheckedForItsValuesButNotForMissingKeys() {
+        assertThat(COMBINED.without("node.id=2\n").report().hasErrors()).isFalse();
+        assertThat(COMBINED.and("num.partitions=0\n").report().hasErrors()).isTrue();
         assertThat(COMBINED.and("num.partitions=three\n").report().hasErrors()).isTrue();
     }
 }

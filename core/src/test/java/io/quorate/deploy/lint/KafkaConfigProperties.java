@@ -41,10 +41,9 @@ class KafkaConfigProperties {
 
     /** The refusals that the lint is known to miss, as patterns for the file followed by Kafka's message. Missing keys are one more. */
     private static final List<String> KNOWN_MISSES = List.of(
-            // The lint knows the types of values, but not their ranges.
-            "Value must be at least",
-            // The lint compares the voters with the controllers only if it has the files of all nodes.
-            "must not be included in the set of voters",
+
+            // A broker.id of -1 stands for none, so node.id is then a missing key.
+            "broker.id=-1.*Invalid value -1 for configuration node.id",
             // No rule checks that the inter-broker listener is advertised and mapped.
             "at least one broker advertised listener|must be a listener name defined in advertised|defined in inter.broker.listener.name not found",
             // No rule reads the advertised listeners of a dedicated controller.

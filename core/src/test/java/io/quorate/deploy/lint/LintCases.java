@@ -326,6 +326,11 @@ final class LintCases {
                         "  KAFKA_NUM_PARTITIONS: three",
                         "  KAFKA_NUM_PARTITIONS: \"3\""),
                 compose(
+                        LintRule.K34,
+                        "  KAFKA_HEAP_OPTS: -Xmx512m",
+                        "  KAFKA_NUM_PARTITIONS: 0",
+                        "  KAFKA_NUM_PARTITIONS: 1"),
+                compose(
                         LintRule.K32,
                         "KAFKA_DEFAULT_REPLICATION_FACTOR: 3",
                         "KAFKA_DEFAULT_REPLICATION_FACTOR: 4",

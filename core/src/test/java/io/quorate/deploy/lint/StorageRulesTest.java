@@ -10,6 +10,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StorageRulesTest {
     private static final String DIRS = "  KAFKA_LOG_DIRS: /var/lib/kafka/data\n";
+    private static final String POD_MOUNT =
+            "          volumeMounts:\n            - name: data\n              mountPath: /var/lib/kafka/data\n";
 
     @Test
     void theImagesOwnDirectoryIsTemporary() {
@@ -155,5 +157,96 @@ class StorageRulesTest {
                         "          volumeMounts:\n            - name: logs\n              mountPath: /var/log\n");
 
         assertThat(logs.rules()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"/var/lib/kafka/data\"", "{type: volume, target: /var/lib/kafka/data}", "/var/lib/kafka"})
+    void anAnonymousVolumeIsNotFoundAgain(String volume) {
+        EditedFile anonymous = EditedFile.compose().with("\"data-2:/var/lib/kafka/data\"", volume);
+
+        assertThat(anonymous.verdicts()).containsExactly("ERROR K17");
+        assertThat(anonymous.fixedBy(LintRule.K17).getFirst()).contains("mount a named volume at /var/lib/kafka/data;");
+    }
+
+    @Test
+    void anAnonymousVolumeElsewhereNeitherHarmsNorHelps() {
+        String named = "\"data-2:/var/lib/kafka/data\"";
+
+        assertThat(EditedFile.compose().with(named, named + ", /var/log").rules())
+                .isEmpty();
+        assertThat(EditedFile.compose().with(named, "/var/log").saidBy(LintRule.K28))
+                .singleElement()
+                .asString()
+                .startsWith("no named volume is mounted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "value: /var/lib/kafka/data/records",
+                "valueFrom: {configMapKeyRef: {name: elsewhere, key: dirs}}"
+            })
+    void aClaimThatIsNotMountedKeepsNothing(String logDirs) {
+        EditedFile mounted = EditedFile.kubernetes().with("value: /var/lib/kafka/data/records", logDirs);
+
+        assertThat(mounted.rules()).isEmpty();
+        assertThat(mounted.without(POD_MOUNT).verdicts()).containsExactly("ERROR K18");
+    }
+
+    @Test
+    void aNamedClaimThatIsNotMountedKeepsNothing() {
+        EditedFile unmounted = EditedFile.kubernetes()
+                .withoutClaims()
+                .without(POD_MOUNT)
+                .with(
+                        "      containers:\n",
+                        "      volumes:\n        - name: data\n          persistentVolumeClaim: {claimName: one}\n      containers:\n");
+
+        assertThat(unmounted.verdicts()).containsExactly("ERROR K18");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/tmp/metadata, '', 1",
+        "/metadata, '', 1",
+        "/metadata, ', /metadata', 1",
+        "/metadata, ', {type: tmpfs, target: /metadata}', 1",
+        "/metadata, ', \"metadata:/metadata\"', 0",
+        "/metadata, ', \"${VOLUME}\"', 0",
+        "/var/lib/kafka/data, '', 0",
+        "${METADATA}, '', 0"
+    })
+    void theMetadataLogNeedsAVolumeToo(String dir, String moreVolumes, int found) {
+        EditedFile file = EditedFile.compose()
+                .with("      KAFKA_NODE_ID: 2\n", "      KAFKA_NODE_ID: 2\n      KAFKA_METADATA_LOG_DIR: " + dir + "\n")
+                .with("data-2:/var/lib/kafka/data\"", "data-2:/var/lib/kafka/data\"" + moreVolumes);
+
+        assertThat(file.verdicts()).hasSize(found).allMatch("ERROR K17"::equals);
+    }
+
+    @Test
+    void theMetadataLogOfAPodMayBeBesideItsRecords() {
+        String dirs = "            - name: KAFKA_LOG_DIRS\n";
+        EditedFile file = EditedFile.kubernetes()
+                .with(
+                        dirs,
+                        "            - {name: KAFKA_METADATA_LOG_DIR, value: /var/lib/kafka/data/metadata}\n" + dirs);
+
+        assertThat(file.rules()).isEmpty();
+        assertThat(file.with("/var/lib/kafka/data/metadata", "/metadata").verdicts())
+                .containsExactly("ERROR K17");
+    }
+
+    @Test
+    void onAHostOnlyAMetadataLogInTmpIsWrong() {
+        EditedFile file =
+                EditedFile.properties("process.roles=controller", "log.dirs=/data", "metadata.log.dir=/tmp/metadata");
+
+        assertThat(file.saidBy(LintRule.K17))
+                .containsExactly("the metadata log is in /tmp/metadata, which many systems clear at boot");
+        assertThat(file.with("/tmp/", "/").saidBy(LintRule.K17)).isEmpty();
+        assertThat(file.with("process.roles=controller", "zookeeper.connect=z:2181")
+                        .saidBy(LintRule.K17))
+                .isEmpty();
     }
 }

@@ -138,4 +138,17 @@ class VoterListRulesTest {
         assertThat(EditedFile.threeSets(AFFINITY, zone, List.of("a", "a", "a")).rules())
                 .containsExactly(LintRule.K08);
     }
+
+    @Test
+    void aBrokerMayNotHaveTheIdOfAVoter() {
+        EditedFile broker = EditedFile.properties(
+                "process.roles=broker", "node.id=2", "controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093");
+
+        assertThat(broker.saidBy(LintRule.K05))
+                .containsExactly("broker 2 is among the voters, but is no controller: it does not start");
+        assertThat(broker.with("node.id=2", "node.id=4").saidBy(LintRule.K05)).isEmpty();
+        assertThat(broker.with("=broker", "=broker,controller").saidBy(LintRule.K05))
+                .isEmpty();
+        assertThat(broker.with("=broker", "=${ROLES}").saidBy(LintRule.K05)).isEmpty();
+    }
 }

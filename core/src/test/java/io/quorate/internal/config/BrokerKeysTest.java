@@ -3,6 +3,8 @@ package io.quorate.internal.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,5 +53,20 @@ class BrokerKeysTest {
                 .isEmpty();
         assertThat(BrokerKeys.expectedIfInvalid("log.dirs", "/a")).isEmpty();
         assertThat(BrokerKeys.expectedIfInvalid("plugin.key", "x")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "num.partitions, 0, at least 1",
+        "num.partitions, 1,",
+        "num.partitions, three,",
+        "compression.lz4.level, 17,",
+        "compression.lz4.level, 18, at most 17",
+        "log.retention.ms, -1,",
+        "log.segment.bytes, 1024,",
+        "plugin.key, -1,"
+    })
+    void aNumberIsOutOfRangeOnlyIfEveryReleaseRefusesIt(String key, String value, @Nullable String expected) {
+        assertThat(BrokerKeys.expectedIfOutOfRange(key, value)).isEqualTo(Optional.ofNullable(expected));
     }
 }

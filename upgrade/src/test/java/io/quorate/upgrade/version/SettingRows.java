@@ -13,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongBinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,6 +30,9 @@ final class SettingRows {
     private final Map<String, String> brokerTypes = new TreeMap<>();
     private final Map<String, List<ReleaseLine>> brokerLines = new TreeMap<>();
 
+    /** For each broker setting, its least and its greatest value in each release that has it. An empty text stands for no limit. */
+    private final Map<String, List<String[]>> brokerLimits = new TreeMap<>();
+
     /** For each setting, its cells in each release that changed them. */
     private final Map<String, NavigableMap<ReleaseLine, String>> history = new TreeMap<>();
 
@@ -43,6 +47,9 @@ final class SettingRows {
                 if (of == Of.BROKER) {
                     brokerTypes.put(name, get(key, "type").toString());
                     brokerLines.computeIfAbsent(name, _ -> new ArrayList<>()).add(line);
+                    brokerLimits
+                            .computeIfAbsent(name, _ -> new ArrayList<>())
+                            .add(limits(key).split(",", -1));
                 } else if (of == Of.TOPIC && !(Boolean) get(key, "internalConfig")) {
                     topicTypes.put(name, configType(get(key, "type").toString()));
                 }
@@ -128,11 +135,22 @@ final class SettingRows {
     List<String> brokerKeys() {
         List<String> rows = new ArrayList<>();
         rows.add(
-                "# The properties of brokers: key, type, first and last release line that has it. Written by ReleaseTables.");
+                "# The properties of brokers: key, type, first and last release line that has it, and the least and the greatest"
+                        + " value that any release accepts, or * for no limit. Written by ReleaseTables.");
         rows.add("lines " + String.join(" ", lines));
-        brokerLines.forEach(
-                (key, in) -> rows.add(key + " " + brokerTypes.get(key) + " " + in.getFirst() + " " + in.getLast()));
+        brokerLines.forEach((key, in) -> rows.add(key + " " + brokerTypes.get(key) + " " + in.getFirst() + " "
+                + in.getLast() + " " + widestLimit(key, 0, Math::min) + " " + widestLimit(key, 1, Math::max)));
         return rows;
+    }
+
+    private String widestLimit(String key, int column, LongBinaryOperator wider) {
+        List<String> limits = brokerLimits.getOrDefault(key, List.of()).stream()
+                .map(cells -> cells[column])
+                .toList();
+        return limits.contains("")
+                ? "*"
+                : String.valueOf(
+                        limits.stream().mapToLong(Long::parseLong).reduce(wider).orElseThrow());
     }
 
     List<String> settings() {
