@@ -235,9 +235,9 @@ final class ReassignmentRun {
                     return Ending.afterFailedLogin(context, login.get());
                 } else if (context.control().hasLostSight(e)
                         || new OwnershipGuard(context.journal(), context.control()).mayHaveBeenReplaced(e)) {
-                    // The copies may be healthy, or belong to another process by now, so they are left running. Check
-                    // the
-                    // claim first: a suspended process sees a timeout, but its user must learn that the claim is lost.
+                    // The copies may be healthy, or belong to another process by now, so they are left running.
+                    // Check the claim first: a suspended process sees a timeout, but its user must learn that the
+                    // claim is lost.
                     context.claims().requireHeld();
                     CallerRequests.journalAfterFailure(context);
                     return Ending.leftRunning(failure);
