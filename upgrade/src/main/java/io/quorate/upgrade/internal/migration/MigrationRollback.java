@@ -43,7 +43,7 @@ final class MigrationRollback {
                     + Controllers.LOST_CONTROLLERS_GUIDE;
 
     private static final String STRANDED_BROKER_GUIDE =
-            "'A broker that cannot run in migration mode' in docs/zookeeper-to-kraft.md";
+            "'A broker that cannot run in migration mode' in docs/upgrades/recovery.md";
 
     private final MigrationAccess access;
     private final RunContext context;

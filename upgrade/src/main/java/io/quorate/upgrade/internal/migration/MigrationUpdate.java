@@ -281,7 +281,7 @@ final class MigrationUpdate implements NodeUpdate {
                 ? Optional.empty()
                 : Optional.of(
                         "If the missing partitions have the same leader, that broker may have lost an AlterPartition"
-                                + " request: see 'A broker that stays out of the ISR' in docs/zookeeper-to-kraft.md.");
+                                + " request: see 'A broker that stays out of the ISR' in docs/upgrades/recovery.md.");
     }
 
     /**

@@ -235,7 +235,7 @@ final class ScramUserCheck {
         reasons.add("First create each user that was deleted during the migration again, with a random password, and"
                 + " keep it until the rollback has ended. Then set the password of each missing user again, and"
                 + " repeat the call. If you lack these names or passwords, see"
-                + " 'Deleting a SCRAM user' in docs/zookeeper-to-kraft.md.");
+                + " 'SCRAM users are gone' in docs/upgrades/recovery.md.");
         return RunStoppedException.blocked(Problem.Kind.UNSAFE, reasons);
     }
 }
