@@ -59,6 +59,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Immutable and thread-safe: each method that changes a setting returns a copy. Use {@code Quorate.withClaims} to make runs use that
  * copy.
+ *
+ * <p>A restart waits for a claim on any node before it stops one. To start a node that is down, it waits only for a claim on that node, and
+ * for none if the run itself has left the node down. A restart that has lost its claim still starts the node that it has stopped.
  */
 public final class Claims implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
@@ -146,6 +149,9 @@ public final class Claims implements AutoCloseable {
      *
      * <p>If an earlier Quorate release created the topic, this method adds any missing configs, such as
      * {@code unclean.leader.election.enable=false}. If the principal lacks {@code ALTER_CONFIGS}, a warning is logged instead.
+     *
+     * <p>The replicas are on brokers that are online and not cordoned at the time of this call, so the topic may get too few. A principal
+     * that may describe neither the topic nor the cluster cannot notice that claims are enabled.
      *
      * @throws ClaimException if the topic could not be created, or exists and is not compacted
      */

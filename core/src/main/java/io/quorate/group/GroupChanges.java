@@ -119,6 +119,17 @@ public final class GroupChanges {
      *   <li>If the plan changes no offset, it is refused, because applying it would now rewind the group.
      * </ul>
      *
+     * <p>{@link #apply} also refuses the plan in these cases:
+     *
+     * <ul>
+     *   <li>One of its partitions is offline.
+     *   <li>Retention has passed the target. {@code Earliest} and {@code OutOfRange.CLAMP} go to the new start of the log instead.
+     *   <li>After an unclean election, the reset would skip new records, and one of them has a higher timestamp than all records that
+     *       survived. A ticket without {@code leaderEpoch} lacks this check.
+     *   <li>The reset names a topic that has got more partitions, and the group would miss records in them. A ticket without partition
+     *       counts lacks this check.
+     * </ul>
+     *
      * @param json the result of {@link ResetPlan#toJson()}
      * @return the plan, with the same {@link ResetPlan#fingerprint() fingerprint} as the original plan
      * @throws IllegalArgumentException if the text is not the JSON of a reset plan, or if the plan had a problem other than active members

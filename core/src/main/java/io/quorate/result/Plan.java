@@ -90,6 +90,22 @@ public interface Plan extends HasProblems {
      * to a risk, or for a consumer group to stop. The approved plan showed these changes and their risks, so this check does not treat them
      * as new, although the two fingerprints differ.
      *
+     * <p>These rules decide the rarer cases:
+     *
+     * <ul>
+     *   <li>A ticket for topics may outlast a change to only one broker's default, but not if a broker then reports a default under which
+     *       the plan deletes records.
+     *   <li>The approved risk of changing a dynamic default also covers topics that have begun to inherit it, except for a loss by unclean
+     *       election. A retention pin is approved only for the unread brokers that the ticket names.
+     *   <li>A broker that is down does not matter unless it affects the change. Its configs count as the worst, which can give a cluster
+     *       default a new risk.
+     *   <li>If another topic has gone offline, a ticket is refused if it would clear that topic's eligible leader replicas, or turn on its
+     *       unclean elections. A ticket without {@code offlineTopics} lacks this check.
+     *   <li>The ticket of a restore is refused if a topic or group that matched the backup was deleted. It holds if partitions were added,
+     *       and the new plan warns of the groups that would skip records in them.
+     *   <li>The JSON may be reformatted, and may get a byte order mark or top-level keys of your own.
+     * </ul>
+     *
      * @param approvedJson the {@link #toJson()} of the approved plan
      * @throws PlanChangedException if this plan does not match the approved plan, or if a field of {@code approvedJson} other than
      *     {@code facts} was edited. The message lists the differences

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
 
-/** The rules of docs/reliability.md. What the cluster is like, they learn from Kafka's own clients alone. */
+/** The rules that {@link Walk} lists. What the cluster is like, they learn from Kafka's own clients alone. */
 final class Rules {
     private static final String NO_LOSS =
             "1. No acknowledged record, however old or remote, and no commit is lost without consent";

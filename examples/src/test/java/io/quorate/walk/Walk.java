@@ -43,6 +43,21 @@ import org.apache.kafka.clients.producer.Producer;
  * <p>Disks fill only before a run, and from Kafka 3.3. Balance is checked only after a rebalance and {@code RelieveBrokers}. A tool that
  * ends closes its run instead of being killed. Beside a roll, offsets are only reset forwards, because a backward reset blocks the roll
  * once. The walk follows the manual's remedies for Kafka's own bugs.
+ *
+ * <p>The cluster has five brokers in three racks, with two log dirs each. Two of three steps have events. After each step, Kafka's own
+ * clients check these rules:
+ *
+ * <ol>
+ *   <li>No acknowledged record, however old or remote, and no commit is lost without consent.
+ *   <li>Success means that the goal holds, and a refusal that nothing changed.
+ *   <li>Without an event, a valid operation succeeds, and planning it again (except a restart) finds nothing to do. A missing feature is
+ *       refused, naming the release needed.
+ *   <li>After an event, the documented remedy reaches the goal: resume, and plan again.
+ *   <li>No throttle, cordon or claim stays, and no partition loses a replica or a rack unasked.
+ *   <li>Once the cluster has settled, health agrees with what clients can do.
+ *   <li>No broker or log dir dies of what Quorate asked for.
+ *   <li>A run that makes no progress says why.
+ * </ol>
  */
 public final class Walk {
     private static final int STEPS_BETWEEN_UPGRADES = 30;

@@ -274,6 +274,8 @@ public final class Reassignments {
      * some goals, such as a decommission, cover whole brokers. If a filtered plan has such a goal, and a new topic has replicas on those
      * brokers, this method throws {@code PlanChangedException}, because the original filter might have matched the new topic.
      *
+     * <p>The plan is refused if its goal names a topic that was deleted, or if too few brokers remain for a new topic that it must move.
+     *
      * @param json the result of {@link ReassignmentPlan#toJson()}
      * @return the plan, with the same {@link ReassignmentPlan#fingerprint()} (its SHA-256 digest). The plan has problems if the cluster
      *     could not be read completely, or if the plan fails the {@linkplain Reassignments retention check}
@@ -288,6 +290,9 @@ public final class Reassignments {
 
     /**
      * Reads back a durability plan that another process made, and checks it against the cluster. Changes nothing.
+     *
+     * <p>The plan still holds if a controller that it adds has joined by itself, or if a topic was deleted that the policy does not name.
+     * It is refused if a new topic needs a step that the run would not add, such as more replicas.
      *
      * @param json the result of {@link DurabilityPlan#toJson()}
      * @return the plan, which has problems if it cannot be run. A plan without problems keeps its fingerprint, unless one of its topics was

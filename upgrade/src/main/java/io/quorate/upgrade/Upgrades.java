@@ -228,6 +228,13 @@ public final class Upgrades {
      * <p>A stored downgrade is blocked if the older release does not support the feature levels or the
      * {@code inter.broker.protocol.version} in use. Starting the plan of a finalized ZooKeeper upgrade again does not lower the protocol.
      *
+     * <p>A broker that is down is not started with a value that would delete records, even if the plan sets that value. If you start the
+     * broker yourself, the next call judges the value before it stops the broker. A partition that is offline counts as having old records.
+     *
+     * <p>If a broker has lost its followers and has taken writes since, the run stops it only after Kafka has forgotten the partitions'
+     * eligible leader replicas, or with an override of {@code DATA_LOSS}. The run cannot recognize writes from before the followers left
+     * the ISRs, because Kafka does not report a write's {@code acks}.
+     *
      * @param plan the plan to run
      * @return the run, which continues in a background thread
      * @throws io.quorate.error.RefusedException if the plan is not executable, or another run is unfinished; nothing was
@@ -274,8 +281,8 @@ public final class Upgrades {
      * because that node may still be shutting down. If that is not safe, it restores the rest and ends as {@code BLOCKED}. It starts no
      * other unchanged node. A repeated call starts a node that has died since its restore.
      *
-     * <p><b>What it keeps.</b> Only the keys that the run changed are restored. A repeated call leaves the file of a restored node that is
-     * down as it is. A longer retention stays if the old one would delete records, and so does tiered storage if a topic uses it.
+     * <p><b>What it keeps.</b> Only the keys that the run changed are restored. A longer retention stays if
+     * the old one would delete records, and so does tiered storage if a topic uses it.
      * A warning names these values, and a node with nothing else to restore is not restarted. The whole saved file is restored if only it
      * has an old value, and the lifecycle cannot {@linkplain BrokerLifecycle#restoreKeys restore single keys}. Even then, later
      * edits of the {@linkplain #plan(UpgradeRequest) compared keys} are kept, unless the run changed the same key. A template keeps none,
@@ -302,8 +309,26 @@ public final class Upgrades {
      * repair. It is held back only in the first case above, or if its restored file, or the values of the running brokers, show that its
      * start would delete records.
      *
-     * <p>Journals of {@code 6597e731} and earlier have no listeners or logins to compare, which the node script then compares itself.
-     * Those of {@code e1bf81cc} and earlier have no access settings at all, and those before it also lack a template's old values.
+     * <p>If the journal records no listeners or logins, the node script compares them itself. An edit of an access setting that neither can
+     * compare is undone. A journal may also lack the old values of a template.
+     *
+     * <p>If the whole saved file comes back, an edit of any access setting blocks that node. If a retention comes back from the saved file
+     * and the host's file cannot be read, the node gets the retention that it ran with, also in weaker synonyms such as {@code
+     * log.retention.hours}.
+     *
+     * <p><b>When it is repeated.</b> After you have repaired a restored node's file, a key is restored again only if it has the run's value
+     * again. To tell that from a value of your own, the rollback reads the changed keys from the file, except those for secrets. If it
+     * cannot read a key, it restores a value that the broker reports as different, and warns of one that the node does not report.
+     *
+     * <p>If a request was run more than once, its rollback returns to the settings from before the first run. The revert of a node that
+     * fails returns it only to what it ran with before this run stopped it.
+     *
+     * <p>A plan that is made again may lack nodes: before Kafka 4.0 the brokers that are down, and without a quorum the controllers. The
+     * rollback takes them from the journal.
+     *
+     * <p><b>Without a quorum,</b> the run itself and the rollback restore any setting of a dedicated controller, and the connection and
+     * security settings of a combined node. If only the release of a dedicated controller was changed, only the rollback restores it.
+     * Anything else on a combined node, and a controller without persistent storage, must be restored by hand.
      *
      * @param plan the plan to roll back
      * @return the run, which continues in a background thread

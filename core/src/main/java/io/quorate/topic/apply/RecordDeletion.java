@@ -148,6 +148,17 @@ public final class RecordDeletion {
      * If the plan no longer matches the cluster, {@link #apply} refuses the plan and says what has changed. A ticket that has
      * neither {@code movesStoppedGroups} nor {@code movesGroups} set to true moves no group. Sends no request.
      *
+     * <p>Partitions that were added after planning are left alone. {@link #apply} refuses the plan in these cases:
+     *
+     * <ul>
+     *   <li>One of its partitions is offline.
+     *   <li>A stopped group that the plan moves has got members. The plan is valid again once the group stops, or has read past the deleted
+     *       records.
+     *   <li>Another group has started to read, and would lose unread records.
+     *   <li>After an unclean election, the plan would delete new records, and one of them has a higher timestamp than all records that
+     *       survived. A ticket without {@code leaderEpoch} lacks this check.
+     * </ul>
+     *
      * @param json the result of {@link RecordDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint (the digest that identifies the planned changes)
      * @throws IllegalArgumentException if the JSON does not describe an executable record deletion plan

@@ -59,6 +59,11 @@ public final class TopicDeletion {
      * Restores a plan that another process made, without contacting the cluster. The restored plan shows the same consumer groups and last
      * write time as the reviewed plan. {@link #apply} refuses the plan if it no longer matches the cluster, and says what has changed.
      *
+     * <p>The plan is refused if a partition is offline, if partitions were added, or if another group has started to read, even if that
+     * group only commits offsets. It is also refused after new writes, unless it already showed a recent write. Below min ISR, only writes
+     * that raise the partition's highest timestamp may be noticed. A ticket without {@code readers} or {@code highestTimestamp} lacks the
+     * check that needs that field.
+     *
      * @param json the result of {@link TopicDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint (the digest of the planned changes)
      * @throws IllegalArgumentException if the text is not the JSON of an executable plan of this kind

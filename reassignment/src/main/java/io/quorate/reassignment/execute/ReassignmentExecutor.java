@@ -112,6 +112,26 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>Without a journal, a run does not remove throttles that earlier runs or other tools have left behind. The result lists such throttles
  * if they apply to the run's brokers, or to reassignments that were in progress when the run started.
+ *
+ * <p>A run handles the following cases by itself. {@code docs/failure-table.md} has the others.
+ *
+ * <ul>
+ *   <li>It replaces two replicas of a partition in one step if both brokers are cordoned, or if both are lost and the goal names them.
+ *   <li>After a failover of the controller or a lost response, it reads the state before it retries.
+ *   <li>It splits a request that is too large. If a list of throttled replicas is too long, it throttles {@code *}, and restores the list
+ *       afterwards.
+ *   <li>It works without cordons before {@code metadata.version} 4.3, and without Kafka's guard for the replication factor before 4.1.
+ *   <li>If another client reverts the throttle, the run sets it again, and warns. If that client edits the list of throttled replicas, the
+ *       run keeps both changes.
+ *   <li>On Kafka 4.3, a copy hangs if another client submits the original assignment. The run cancels that copy, and starts it again.
+ *   <li>It cordons a broker that it empties if it can, and checks for new partitions there at the end. It also moves new partitions that
+ *       land in a log dir that it empties, or outside the brokers of {@code MoveTopics}.
+ *   <li>It postpones a cancellation that would leave a partition without a leader.
+ *   <li>If a cancellation changes the order of replicas, and so the preferred leader, the run restores the order, also after a kill. On
+ *       Kafka 4.4, it does so once its cordons are lifted.
+ *   <li>If a broker still shows the replicas from before the move during a rollback, the run believes them only after 10 s without a
+ *       change.
+ * </ul>
  */
 public final class ReassignmentExecutor {
     private final ClusterGateway gateway;

@@ -25,7 +25,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
-/** Runs the cases of {@code docs/failure-table.md} against an in-memory cluster. */
+/** Runs the cases of {@code docs/failure-table.md} and of {@link ReassignmentExecutor} against an in-memory cluster. */
 class FailureTableTest {
     private static final TopicPartition ORDERS_0 = new TopicPartition("orders", 0);
     private static final TopicPartition ORDERS_1 = new TopicPartition("orders", 1);

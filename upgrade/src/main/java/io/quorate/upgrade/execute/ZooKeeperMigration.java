@@ -99,6 +99,11 @@ public final class ZooKeeperMigration {
      * finalization, unless the request has its own value. From a minute after the copy of the metadata, the deletion of a user then
      * cannot make a controller lose the other users. The brokers are not protected.
      *
+     * <p>Clients must log in if all listeners that a broker advertises under some host name require SASL or a certificate. An inter-broker
+     * or control plane listener without a login does not count. Controllers on loopback need no declared listener, and neither does the
+     * resume or rollback of a migration that has begun. If the brokers' {@code super.users} cannot be read, override the check only if
+     * every broker's file lists {@code User:ANONYMOUS}.
+     *
      * @return the plan; if it cannot be started, {@link MigrationPlan#describe()} says why
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -136,6 +141,8 @@ public final class ZooKeeperMigration {
      *
      * <p>The finalization removes the short snapshot interval that protects SCRAM users, and restores any other value that you wrote into
      * a controller's file. If the lifecycle cannot read that file, the key is removed.
+     *
+     * <p>The rollback also stays open if the finalization reverts the first controller.
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
@@ -177,6 +184,10 @@ public final class ZooKeeperMigration {
      * <p>In dual write, the version of a partition's state znode can fall behind KRaft's partition epoch. The rollback rewrites those
      * znodes, and keeps leaders and ISRs. Abandoning the run does not skip this step: the next rollback repeats it, unless every broker
      * is back in ZooKeeper mode.
+     *
+     * <p>If no broker runs, the rollback first compares the retention of the cluster and of the plan's topics with ZooKeeper, and is
+     * blocked if they differ. The brokers may miss any other dropped change until the sync that follows. Without the controllers, Kafka
+     * does not reveal changes other than topics and partitions that had not reached ZooKeeper. No broker has applied those in phase 3.
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread

@@ -437,6 +437,13 @@ public interface BrokerLifecycle {
      * nothing. Kafka keeps the text of such a reference, so that text could become a password. A run calls this before it stops a node, and
      * before it starts one that was down or that it has restored. A lifecycle that wraps another one must forward the call.
      *
+     * <p>A rollback, a revert and the start of a node that is down are held up only by a reference in the JAAS configuration of a PLAIN
+     * listener, which would let somebody in. For other references they warn.
+     *
+     * <p>{@code quorate-node} cannot check providers other than Kafka's three, a relative path, a file that its user cannot see, a variable
+     * that a wrapper may set, or a file that a wrapper or the unit may provide to a stopped node. It checks no reference if there is a
+     * {@code TEMPLATE}, or with {@code script=5}.
+     *
      * @param nodeId the node id
      * @param change the change that the node will have got by then; it may hold secrets
      * @return for each config key with such a reference, the reason as a clause without any secret. Add a {@link Gap} for each reference that

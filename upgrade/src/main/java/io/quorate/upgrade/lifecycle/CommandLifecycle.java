@@ -144,6 +144,44 @@ public final class CommandLifecycle implements BrokerLifecycle {
      * Returns a builder for an instance like that of {@link #overSsh}. The builder lets you set the user, port, script path and ssh
      * options, and whether to use {@code sudo}.
      *
+     * <p><b>Units.</b> The script {@code quorate-node} reports the status of Kafka's JVM, not that of the unit's main process. Between two
+     * attempts of {@code Restart=on-failure}, the node is {@code STOPPED}, and a change cancels the next attempt. A dependent unit that
+     * stays down causes a warning. With only a JRE, metrics use the local JMX connector that Kafka's start script opens.
+     *
+     * <p><b>Releases.</b> A return to an earlier release prefers the directory that the node ran, because it may be patched. The plan is
+     * blocked if the new release would lack a log directory, a start script, a Java agent, a JAAS file or a file that the configuration
+     * names. A configuration that is in the release, or linked into it, is copied to the new release. A file that it replaces is kept as
+     * {@code .orig}, or as {@code .~1~} and so on if that name is taken.
+     *
+     * <p><b>Other files in a release.</b> These rules apply to the JAAS file, and to the files that it or the configuration names:
+     *
+     * <ul>
+     *   <li>A rollback takes such a file along if it was edited after the install, or if the old release lacks it. The replaced file is
+     *       kept in the same way as a configuration.
+     *   <li>The install records checksums to recognize an edit. Without them, as after an install by {@code script=5}, a new owner or mode
+     *       counts as an edit.
+     *   <li>The rollback is blocked before the node's stop if the script's user may not copy a file, or if both files were edited. Give
+     *       both the same content then.
+     *   <li>An upgrade copies no such file. Neither does the revert of a failed node, because the file may be the cause.
+     * </ul>
+     *
+     * <p><b>A symlink that was moved while Kafka ran.</b> An install of the release that was running copies nothing, because that release
+     * has the configuration in use, also after a failed start of the other release. The other release's configuration is copied once it
+     * counts as in use: a later call has found Kafka running with it, a broker has run with it for ten minutes, or you have edited it since
+     * its start. A run that changes settings saves the files of both releases, and restores that of the release that is installed then.
+     *
+     * <p><b>Settings.</b> The script replaces whole entries, and escapes values. The write is atomic, unless a rename is not allowed or
+     * would lose the owner or a hard link. If a file that every user can read already has a secret for a key, the plan only warns, because
+     * the script accepts an unchanged value. Behind a wrapper, pending edits are read from the running process's file.
+     *
+     * <p><b>Saved copies.</b> If three attempts to save a copy fail, and only the copy could undo the change, the node keeps running and
+     * the run is blocked. A run that repeats a request saves another copy for its reverts. Before a rollback restores access settings, the
+     * script compares the copy's listeners and logins with the present file, and reports only the keys that differ.
+     *
+     * <p><b>Status.</b> It is unknown if ssh fails, the unit is missing or in transition, or Kafka runs in a container, outside the unit,
+     * or with another node id. A host that does not answer is not taken for one with an old script. No override lifts the refusal of an old
+     * script, and a new script takes over the state of the old one.
+     *
      * @param hosts the host of each node id
      * @return the builder
      * @throws IllegalArgumentException if a host is invalid

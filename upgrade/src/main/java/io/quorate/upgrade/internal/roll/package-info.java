@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Restarts nodes one wave at a time. This page is the map of the package; the code starts at {@link NodeRoller}. The terms roll, wave,
- * gate, soak and blind are defined in {@code docs/architecture.md}.
+ * gate, soak and blind are defined in {@code docs/README.md}.
  *
  * <p>A run writes an <i>intent</i> to its journal before an action, and a <i>result</i> after it. A node is <i>interrupted</i> from the
  * intent to stop it until its restart is recorded as done. A <i>revert</i> is the run's own undoing of the change on a node that has

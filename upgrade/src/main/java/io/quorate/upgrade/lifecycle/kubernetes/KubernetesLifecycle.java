@@ -62,6 +62,18 @@ import org.jspecify.annotations.Nullable;
  * ConfigMaps, to get and delete pods, and to read their logs. Thread-safe.
  *
  * <p>To remove a setting from a container that takes variables from a Secret, the account must also be allowed to get that Secret.
+ *
+ * <p>An image tag that looks like a release counts as one, unless Kafka reports another minor release. With {@code podManagementPolicy:
+ * OrderedReady}, a run waits for the lower pods to be ready, and repeats its safety check before it deletes a running pod.
+ *
+ * <p>A pod does not show where a value came from, so an unchanged value can look like a pending edit in these cases:
+ *
+ * <ul>
+ *   <li>The image sets it with {@code ENV}, and either has the vendor's name and tag, or runs with {@code envFrom} or a mounted {@code
+ *       server.properties}.
+ *   <li>A webhook supplies it through {@code envFrom}.
+ *   <li>A webhook overwrites a variable of the template, and the template has changed since the pod was created.
+ * </ul>
  */
 public final class KubernetesLifecycle implements BrokerLifecycle {
     static final String OWNER = "quorate.io/upgrade-owner";
