@@ -127,6 +127,42 @@ public final class Quorate implements AutoCloseable {
      * <p>The overloads that take a file read it as properties in UTF-8, falling back to ISO-8859-1. To use a Spring Boot or Quarkus
      * configuration file, pass {@code ClientConfigFile.read(file, profiles).config(role)}.
      *
+     * <p><b>Wrong addresses.</b> With TLS, every connection is guarded against a response that would exhaust the heap (KAFKA-4090). Without
+     * TLS, the test of a bootstrap server costs two round trips, and doubles the wait at a proxy that is slow to open connections.
+     * Advertised addresses are not tested, nor is a port that opens while another server works. In an outage of the whole cluster, Kafka's
+     * client is closed and later replaced, so that it does not flood the log. A call that is under way keeps it open, because Kafka cannot
+     * cancel a call. So does any call with TLS to a proxy that accepts connections and closes them.
+     *
+     * <p><b>Renewals.</b> If a key store or trust store is half written, a client keeps the previous one. A call that opens a new client,
+     * such as those of {@link #records}, has no previous store, and fails. With kafka-clients 4.0 or newer, a password that a config
+     * provider has rotated is read after the next failed login, and new {@code bootstrap.servers} are used once the client can connect to
+     * no broker. A client whose OAuth token was refused is kept, because a new one would fetch its token under a lock that all Kafka
+     * clients of the JVM share. Without {@code sasl.login.connect.timeout.ms} and {@code sasl.login.read.timeout.ms}, a silent token
+     * endpoint blocks this method, {@link #close}, and the reconnection after an outage.
+     *
+     * <p><b>Another cluster at the address.</b> During a move, durability run, restart, upgrade or migration, the connection and the
+     * journal stay with their cluster, also at a new address. If the address leads to another cluster, the run treats that as an outage. To
+     * work on the other cluster, close the run or open another connection. Outside a run, and for your own calls on {@link #admin}, the
+     * connection follows the address.
+     *
+     * <p><b>Rejected passwords.</b> Once every bootstrap server rejects a PLAIN or SCRAM password that has worked, the connection and its
+     * claims test one login after 8 s, one after 28 s, and then one every 30 s. In between, a call that needs a new client fails with the
+     * same error. A config provider's new password is used at once, and a monitor backs off in the same way. The first seconds still cost a
+     * failed login for each open connection, and the diagnosis makes one for each bootstrap server. A restart also tests another broker at
+     * each attempt, and a journal in a topic and a canary topic add logins of their own. There is no back-off while a bootstrap server is
+     * down. Your own {@code Admin}, clients with OAuth, and kafka-clients before 4.0 retry about once a second.
+     *
+     * <p><b>Failed logins during a run.</b> A run that has logged in before waits for five minutes, or until you cancel, abort or close it.
+     * It cancels no copy, and first starts a node that it has stopped. It takes its expired claims anew, unless another tool holds the
+     * brokers by then. Three failures end it without the wait, because it cannot safely repeat them: a failed write to a journal in a
+     * topic, a failed change of a feature level, and the loss of a claim that you passed to {@link #under}.
+     *
+     * <p>A restarted node that refuses the login is reverted if its change could be the cause: a release, a step of a migration, or a
+     * setting of listeners, security or a plug-in. The run first tries a new login at another broker, and waits if that fails too. It
+     * cannot make this test with your own {@code Admin}, with a single broker, or if its first login fails at the only bootstrap server.
+     * Any other restart ends without the wait if the restarted broker refuses a new login that another accepts, as with a wrong
+     * certificate. With your own {@code Admin} or a single broker, it waits.
+     *
      * @param settings Kafka client settings, which must include {@code bootstrap.servers}
      * @return the connection, which the caller closes
      * @throws IllegalArgumentException if there is no address, if none of the host names resolves, or if Kafka's client refuses a setting.
@@ -396,7 +432,11 @@ public final class Quorate implements AutoCloseable {
         return withClaims(own -> own.under(claim));
     }
 
-    /** {@return the {@code Admin} client} If the client was passed to {@link #using}, the caller owns it. */
+    /**
+     * {@return the {@code Admin} client} If the client was passed to {@link #using}, the caller owns it.
+     *
+     * <p>While the cluster is unreachable, a call on the client can block for 2 s before it returns its future.
+     */
     public Admin admin() {
         return context.admin();
     }

@@ -206,6 +206,15 @@ public final class Configs {
      * then from the cluster's default, and last from its own file. A cluster default of {@code true} counts as already on, although a
      * dynamic value for the controller's node could override it.
      *
+     * <p>These changes may turn unclean elections on for a topic: setting {@code true} on it, even if the brokers' files have that value,
+     * and removing its {@code false}, unless the cluster's default is {@code false}. These may turn them on for every topic without an
+     * override: setting {@code true} as the cluster's default, removing that default's {@code false}, and setting {@code true} for a broker
+     * that is also a controller, or with ZooKeeper for any broker. Such a change has the risk {@link Risk#DATA_LOSS} if a partition of
+     * those topics has no leader or a topic is hidden. It has the risk {@link Risk#DURABILITY} if their brokers reported {@code false}
+     * before and will report {@code true}. If neither applies, the plan has a note.
+     *
+     * <p>If a leader's defaults cannot be read, a new size limit or compaction counts as deleting any record that its log holds.
+     *
      * @param change the configs to set and remove
      * @return the effective values before and after, the risks, and any reasons why the change is refused
      * @throws ClusterReadException if the resource's configs could not be read, the topic does not exist, or the broker is not running

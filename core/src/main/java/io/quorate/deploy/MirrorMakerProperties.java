@@ -23,6 +23,11 @@ import java.util.stream.Collectors;
  *
  * <p>MirrorMaker does not keep the source's compression, so the file compresses the copy with gzip, which clients can read without a
  * plugin. To choose a faster codec, set {@code producer.compression.type} in {@link Builder#targetClient}.
+ *
+ * <p>An uncompressed copy would reach {@code retention.bytes} sooner than the source.
+ *
+ * <p>A password inside a JAAS config must be a reference too. A JAAS config without a password, as for Kerberos, needs none. A provider's
+ * own token cannot be a reference, so let the provider read it from a file or a variable.
  */
 public final class MirrorMakerProperties {
     private final SortedMap<String, String> properties;

@@ -55,6 +55,13 @@ import org.jspecify.annotations.Nullable;
  * fetched one group at a time, and each group takes two round trips.
  *
  * <p>Thread-safe. The caller owns the {@code Admin} client and closes it.
+ *
+ * <p>A listing that takes less than a second and coincides with a leader change of {@code __consumer_offsets} can miss groups without a
+ * gap, because Kafka reports no error then. A backup therefore always lists twice.
+ *
+ * <p>Kafka reports no start offset of a share group while a partition has no leader or its share coordinator is unavailable. Lag and
+ * backups then have a gap, and an export or a reset of that partition is refused. Detecting an offline share coordinator needs {@code
+ * DESCRIBE} on {@code __share_group_state}, and can miss a broker that has only just failed.
  */
 public final class ConsumerGroups {
     private final AdminCalls calls;

@@ -39,6 +39,15 @@ import org.jspecify.annotations.Nullable;
  * modules and callback handlers run as in a client, so they may contact their own services.
  *
  * <p>Immutable.
+ *
+ * <p>The diagnosis waits a minute for a token or ticket, and without a limit for a config provider. A wrong password counts as one failed
+ * login for each bootstrap address. The first request to an address has the client id {@code quorate}, so that a service other than Kafka
+ * does not learn yours. To see whether an address leads to the right broker, the diagnosis asks for that broker's id. Without {@code
+ * DESCRIBE_CONFIGS} on the cluster, the authorizer then logs a denial, and only an address that two brokers share is found.
+ *
+ * <p>A connection's calls run the diagnosis themselves, even if only one broker is affected. At a closed or silent port, or a wrong
+ * advertised address, they fail only after their timeout; a call about one group takes up to five timeouts. If Kafka cannot create a client
+ * at all, as with an unknown host, an unreadable store or no token, {@code Quorate.connect} itself throws with the reason.
  */
 public final class ConnectionDiagnosis implements OperationResult {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -191,6 +191,8 @@ public final class TopicRules {
          * Requires the replicas of each partition to span as many racks as possible. A rack whose brokers are all offline does not count.
          * A start-up check only warns of a violation, because only an operator can move replicas. By default, any placement is allowed.
          *
+         * <p>A rack whose disks are all cordoned or failed still counts, because {@code Quorate.topics()} reads no log dirs.
+         *
          * @return this builder
          */
         public Builder racksSpanned() {

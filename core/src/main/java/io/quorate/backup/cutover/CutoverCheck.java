@@ -24,6 +24,10 @@ import java.util.regex.Pattern;
  * <p>Offsets differ between the clusters, so the check matches {@linkplain SeenCluster#samples sampled records} by checksum and timestamp,
  * and compares counts. If that decides nothing, the rule is unknown. Between the samples, the check relies on MirrorMaker copying every
  * record in order, and the report {@linkplain CutoverReport#sampledPartitions names those partitions}. This class is immutable and thread-safe.
+ *
+ * <p>The samples lie at the start, middle and end of each log, and around each commit. An observer exceeds its sample size if that would
+ * leave fewer than 16 records for each place. Compaction, transactions, retention and duplicates distort the counts. If the target has
+ * {@code LogAppendTime}, records are matched by checksum alone.
  */
 public final class CutoverCheck {
     /** The topic configs ignored by default, because MirrorMaker 2 does not replicate them or a migration changes them on purpose. */

@@ -69,6 +69,14 @@ import org.apache.kafka.common.KafkaException;
  * For a share group, the backup contains only the start offset
  * of each share-partition, not the acknowledgements of individual records. Records that the group had acknowledged beyond that offset may
  * therefore be delivered again.
+ *
+ * <p>Adding partitions needs consent to {@code SKIPPED_RECORDS} if a group that reads the topic has members, is a share group, or may not
+ * be moved for lack of {@code READ}, or if the backup is from another cluster. Creating a deleted topic needs that consent for a stopped
+ * share group, or a stopped group without {@code READ}. The restore cannot see consumers without a group, or groups that have no offsets of
+ * the topic in the backup. If ACLs hide a group, the plan only warns.
+ *
+ * <p>If a share group's saved offset has expired, the group resumes at the log start, and the plan warns. In a copy that keeps more
+ * records, the group then repeats finished jobs.
  */
 public final class ClusterRestore {
     private final AdminCalls calls;

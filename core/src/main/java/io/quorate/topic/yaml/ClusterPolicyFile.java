@@ -51,6 +51,13 @@ import java.util.List;
  *
  * <p>{@code hosts: []}, {@code deny: []} and {@code cluster: false} are always refused. If a policy that was exported from a cluster
  * contains values from the list above, the written file lists them under {@code verbatim}.
+ *
+ * <p>If the cluster has no API for ACLs, quotas or users, only a file that declares them fails. A file that declares only topics and owns
+ * nothing reads no ACLs.
+ *
+ * <p>A report remarks on ALLOW ACLs that are not the file's to remove: those on {@code *} or a shorter prefix that also open owned names,
+ * those of {@code User:*} on {@code *} or on a resource that the file grants, and those of an owned user on resources that no file owns.
+ * Such an ACL fails only the file that owns its name.
  */
 public final class ClusterPolicyFile {
     private ClusterPolicyFile() {}

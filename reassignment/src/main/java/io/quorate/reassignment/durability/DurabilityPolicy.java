@@ -29,6 +29,13 @@ import org.jspecify.annotations.Nullable;
  * is not met.
  *
  * <p>Planning needs read access to the broker configs and, with KRaft, the quorum. With ZooKeeper, a plan has no quorum steps.
+ *
+ * <p>A controller with an empty disk cannot vote, because the quorum lists its old disk. A plan replaces that entry once the controller has
+ * caught up. The old disk must have been silent for 5 s, so a second node that was started with a voter's id does not get its vote.
+ *
+ * <p>If {@code zookeeper.connect} names fewer than three servers, the plan does not call the policy met, and the plan and its result list
+ * the ensemble as unverified. The run still succeeds, because one name may stand for several servers. A policy with one controller accepts
+ * a single server.
  */
 public final class DurabilityPolicy {
 
@@ -242,6 +249,9 @@ public final class DurabilityPolicy {
          * them from the quorum's voters. If a node is still running or still hosts replicas, it is left alone, and the
          * {@link DurabilityChecklist} reports that the policy is not met. If not set, no node is retired. Before Kafka 4.0, a stopped
          * broker is indistinguishable from an unregistered broker, so every new plan unregisters these nodes again.
+         *
+         * <p>Unregistering a controller needs {@code metadata.version} 4.4 and kafka-clients 4.4. Otherwise, the result's {@code
+         * unverified()} says that the controller stays registered.
          *
          * @param nodeIds their node ids
          * @return this builder

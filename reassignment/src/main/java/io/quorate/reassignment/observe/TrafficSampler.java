@@ -41,6 +41,14 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>This class is thread-safe and needs Kafka 2.4 or later. The principal needs {@code DESCRIBE} on the cluster and on all topics and
  * groups, and {@code DESCRIBE_CONFIGS} on all topics.
+ *
+ * <p>Consumers that do not commit are not counted. The limitations name a group that has members and makes no progress, but a consumer
+ * without a group cannot be detected. An offset reset is not counted if it goes backwards. A jump forwards is left out, and its group is
+ * named, only if it far exceeds the rates of both the producers and the group.
+ *
+ * <p>Fetches from followers count for the leader. For a topic with its own {@code compression.type}, bytes in are the stored bytes, not
+ * those that producers sent. If records were deleted whenever a log grew, its record size is only a rough estimate. A topic that is created
+ * or recreated is measured from then on, and is named if that is less than half of the sample.
  */
 public final class TrafficSampler {
     /** Enough for a median that ignores the intervals with deletions. */

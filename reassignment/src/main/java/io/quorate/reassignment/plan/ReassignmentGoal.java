@@ -226,6 +226,9 @@ public sealed interface ReassignmentGoal {
      * if the log dir may hold it ({@link PlanWarning.Kind#METADATA_LOG}). If it certainly holds that of a controller, the run moves the
      * replicas and ends as incomplete, unless the request {@linkplain ReassignmentRequest.Builder#keepDisk keeps the disk}.
      *
+     * <p>The run also ends as incomplete if it cannot tell where a controller's metadata log is, because the node's configs are unreadable
+     * or have relative paths. A node that is only a broker can fetch its log again, so there the run only warns.
+     *
      * @param broker the node id of the broker
      * @param logDir the path, as the broker reports it
      */

@@ -49,6 +49,38 @@ import org.apache.kafka.common.TopicPartition;
  * ReassignmentPlan plan = ReassignmentPlanner.plan(quorate.observe(), request);
  * System.out.println(plan.describe());
  * }</pre>
+ *
+ * <p>The search is a heuristic, and the lower bound may be unreachable. Only {@code TOTALS_ONLY} by count searches for the optimum, and
+ * even it can miss the bound, for example if free disk space or the limit per topic rules out a move. Above 50,000 partitions the search is
+ * shorter, so disks are less even, and a rebalance copies more. If limits leave no room to spread topics, the plan balances totals only,
+ * and warns.
+ *
+ * <p>A plan that barely improves the balance is discarded, so planning again usually gives an empty plan. Differences below 1 KiB/s are
+ * ignored, and so are those below 1 MiB unless you balance bytes. A broker may keep the small differences of Kafka's own placement, because
+ * they mostly cancel out between topics. A topic is still spread if it is more uneven than Kafka would place it today, or if its partitions
+ * are small and therefore cheap to copy.
+ *
+ * <p>No disk is filled beyond 85 % unless a replica must move and fits nowhere else. The planner places such replicas one at a
+ * time, so it can miss a combination that keeps all disks below the limit; the plan then warns. A broker whose disks are above the limit
+ * may still receive up to 1 % of the size of each, and the plan may put all of that on the emptiest one. What reassignments in flight have
+ * yet to copy counts as used space. Each log dir of a receiving broker needs space for its part of the incoming data and for a reserve of
+ * up to a tenth of the disk, because producers keep writing.
+ *
+ * <p>A broker chooses the log dir of a new replica by count, so its smallest disk limits its share. If a disk could get too full that way,
+ * the plan chooses the log dirs, so that the free space of all disks counts. Otherwise the planner estimates what each log dir gets from
+ * the average partition size, so a log dir can end slightly above the limit without a warning.
+ *
+ * <p>An offline broker is emptied only if the goal names it, or with full balance, as in {@code Rebalance}. {@code AddBrokers} and a repair
+ * of racks may take some of its replicas, and the plan then warns. Before Kafka 4.3, a move waits for its offline replicas, and below
+ * {@code min.insync.replicas} it cannot be cancelled either. {@code Decommission}, {@code ReplaceBroker}, {@code MoveTopics}, {@code
+ * RepairRacks} and {@code RepairLogDirs} refuse a move that would be stuck in this way; the other goals only warn that it waits. A plan
+ * also warns if it moves a partition that has no leader, because there is nothing to copy from.
+ *
+ * <p>{@code Decommission} and {@code ReplaceBroker} repair the racks of other replicas only with {@link RackRule#STRICT} or full balance;
+ * otherwise the plan recommends {@code RepairRacks}. {@code RepairLogDirs} does the same within the partitions that have a failed replica.
+ *
+ * <p>A plan suggests a throttle of 50 MB/s, or 1.5 times the replication factor times the write rate of the moving partitions, if that is
+ * more. The planner does not know your network.
  */
 public final class ReassignmentPlanner {
     private ReassignmentPlanner() {}
