@@ -106,7 +106,7 @@ class FirstSamplesIT {
     void healthAndTheDiagnosisRaiseNoAlarm() throws Exception {
         assertThat(run("on-call")).startsWith("HEALTHY");
         assertThat(run("health")).startsWith("HEALTHY");
-        assertThat(run("troubleshooting")).contains("Connected");
+        assertThat(runSampleWith("connecting", "ConnectionDiagnosis")).contains("Connected");
     }
 
     @Test
@@ -265,7 +265,7 @@ class FirstSamplesIT {
                 .get();
         inUse.assertWorking();
 
-        run("elections");
+        runSampleWith("balancing", "electPreferred");
 
         Await.until(() ->
                 assertThat(firstPartition(ClusterInUse.CLICKS).leader().id()).isEqualTo(replicas.getFirst()));
@@ -311,7 +311,7 @@ class FirstSamplesIT {
     @Test
     @Tag("full")
     void trafficIsMeasured() throws Exception {
-        run("traffic");
+        runSampleWith("balancing", "TrafficSampler");
 
         assertThat(directory.resolve("traffic.csv")).content().containsPattern("orders,\\d+,[1-9]");
     }
@@ -401,6 +401,11 @@ class FirstSamplesIT {
         return TestCluster.builder()
                 .property("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
                 .property("super.users", "User:ANONYMOUS");
+    }
+
+    private String runSampleWith(String page, String words) throws Exception {
+        Guide guide = Guide.of(page);
+        return run(guide, guide.block("java", words), () -> {});
     }
 
     private String run(String page) throws Exception {
