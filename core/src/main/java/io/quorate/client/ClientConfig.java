@@ -10,11 +10,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
@@ -88,27 +87,24 @@ public final class ClientConfig {
         return leftOut;
     }
 
-    /** {@return an unmodifiable map for the constructors of Kafka's clients} Each secret is a {@link Password}, which masks its value. */
+    /**
+     * {@return an unmodifiable map for the constructors of Kafka's clients} Each secret that Kafka defines is a {@link Password}, which masks
+     * its value. A plugin's secret stays as it was given, because the plugin may only accept text, so a copy of the map does not mask it.
+     */
     public Map<String, Object> asMap() {
-        Map<String, Object> map = new LinkedHashMap<>();
-        settings.forEach(setting -> map.put(setting.key(), setting.value()));
-        return Collections.unmodifiableMap(map);
+        return Collections.unmodifiableMap(new MaskedSettings(settings));
     }
 
     /**
      * {@return the settings as Spring Boot properties, such as {@code spring.kafka.producer.properties.acks}, in alphabetical order} Each
      * secret is replaced by a placeholder for an environment variable, such as {@code ${SASL_JAAS_CONFIG}}, to be set where the application
-     * runs.
+     * runs. Boot has no address for the admin client alone, so an admin preset sets {@code spring.kafka.bootstrap-servers}, which all clients
+     * share.
+     *
+     * @throws IllegalStateException if the client connects to controllers, because Boot always gives it the addresses of brokers too
      */
     public Map<String, String> springProperties() {
-        Map<String, String> map = new TreeMap<>();
-        for (Setting setting : settings) {
-            String value = setting.value() instanceof Password
-                    ? "${" + setting.key().replace('.', '_').toUpperCase(Locale.ROOT) + "}"
-                    : Secrets.text(setting.value());
-            map.put(SpringNames.PREFIX + role.lowerCase() + ".properties." + setting.key(), value);
-        }
-        return Collections.unmodifiableMap(map);
+        return Collections.unmodifiableMap(SpringProperties.of(role, settings));
     }
 
     /**
@@ -181,7 +177,8 @@ public final class ClientConfig {
         }
 
         /**
-         * Sets a config, overriding the preset's value. The new value is included in the audit.
+         * Sets a config, overriding the preset's value. The new value is included in the audit. For Streams, a plain key such as
+         * {@code request.timeout.ms} also overrides the preset's keys for the embedded clients, such as {@code producer.request.timeout.ms}.
          *
          * @param key the Kafka config name
          * @param value its value
@@ -190,13 +187,21 @@ public final class ClientConfig {
          */
         public Builder with(String key, Object value) {
             Setting before = own.get(Objects.requireNonNull(key, "key"));
-            if (before != null && !before.value().equals(value)) {
+            Object kept = masked(key, Objects.requireNonNull(value, key));
+            if (before != null && !before.value().equals(kept)) {
                 throw new IllegalStateException("Cannot set " + Secrets.hideEmbedded(key) + " to "
                         + Secrets.shown(key, value) + ": it is already set to " + before.shownValue());
             }
-            Object kept = Secrets.isSecret(key) && value instanceof String text ? new Password(text) : value;
-            own.put(key, new Setting(key, Objects.requireNonNull(kept, key), "set explicitly", CALLER));
+            own.put(key, new Setting(key, kept, "set explicitly", CALLER));
             return this;
+        }
+
+        /** Kafka accepts a {@link Password} only for a key of that type, and resolves a config provider's reference only in a string. */
+        private Object masked(String key, Object value) {
+            boolean takesPassword = KnownKeys.type(role, key).equals(Optional.of(ConfigDef.Type.PASSWORD));
+            return takesPassword && Secrets.isSecret(key) && value instanceof String text && !text.contains("${")
+                    ? new Password(text)
+                    : value;
         }
 
         /**
@@ -240,6 +245,8 @@ public final class ClientConfig {
             NetworkSettings.add(this, role, network);
             if (role == ClientRole.CONSUMER) {
                 GroupProtocolSettings.add(this, protocol());
+            } else if (role == ClientRole.STREAMS) {
+                preset.keySet().removeIf(key -> StreamsPreset.yieldsTo(key, own.keySet()));
             }
             return new ClientConfig(
                     this, ServiceSettings.merge(role, preset, own).values());

@@ -48,6 +48,12 @@ final class KnownKeys {
         return definitions(role).containsKey(key) || (role == ClientRole.STREAMS && STREAMS.contains(key));
     }
 
+    /** Returns the type that Kafka defines for the key; for Streams, also behind the prefix of an embedded client. */
+    static Optional<ConfigDef.Type> type(ClientRole role, String key) {
+        String plain = role == ClientRole.STREAMS ? StreamsClients.withoutClientPrefix(key) : key;
+        return Optional.ofNullable(definitions(role).get(plain)).map(definition -> definition.type);
+    }
+
     /** Returns the first other role that knows the key. */
     static Optional<ClientRole> ofAnotherRole(ClientRole role, String key) {
         return Arrays.stream(ClientRole.values())

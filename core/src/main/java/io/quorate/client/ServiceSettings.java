@@ -86,7 +86,7 @@ final class ServiceSettings {
      * is added that would hide the caller's plain key.
      */
     private void set(String prefix, String key, Object value, String reason) {
-        if (all.containsKey(prefix + key) || !own.containsKey(key)) {
+        if (!own.containsKey(key)) {
             putUnlessSetByCaller(new Setting(prefix + key, value, reason, AZURE));
         }
     }
@@ -101,8 +101,10 @@ final class ServiceSettings {
         return Optional.ofNullable(all.get(key)).map(Setting::value);
     }
 
+    /** Returns the number that the client gets: for Streams, that of the prefixed key, or else that of the plain one. */
     private long number(String key, long otherwise) {
         return value(key)
+                .or(() -> value(StreamsClients.withoutClientPrefix(key)))
                 .map(value -> Secrets.text(value).strip())
                 .filter(text -> text.matches("[0-9]{1,18}"))
                 .map(Long::parseLong)

@@ -4,17 +4,29 @@ package io.quorate.client;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Derives the configurations of the clients that a Streams application embeds, as Streams 4.3.1 does, so that the audit can check them. */
 final class StreamsClients {
-    static final List<String> PREFIXES = List.of(
-            "producer.", "consumer.", "main.consumer.", "restore.consumer.", "global.consumer.", "admin.", "topic.");
+    private static final List<String> CLIENT_PREFIXES =
+            List.of("producer.", "consumer.", "main.consumer.", "restore.consumer.", "global.consumer.", "admin.");
+    static final List<String> PREFIXES =
+            Stream.concat(CLIENT_PREFIXES.stream(), Stream.of("topic.")).toList();
     static final String ISOLATION = "isolation.level";
     static final int TRANSACTION_OF_STREAMS = 10_000;
 
-    private static final String GUARANTEE = "processing.guarantee";
+    static final String GUARANTEE = "processing.guarantee";
 
     private StreamsClients() {}
+
+    /** Returns the key that the embedded client gets. */
+    static String withoutClientPrefix(String key) {
+        return CLIENT_PREFIXES.stream()
+                .filter(key::startsWith)
+                .findFirst()
+                .map(prefix -> key.substring(prefix.length()))
+                .orElse(key);
+    }
 
     static boolean isExactlyOnce(EffectiveConfig streams) {
         return streams.text(GUARANTEE).trim().equals("exactly_once_v2");
@@ -43,6 +55,8 @@ final class StreamsClients {
         Map<String, Object> config = anyConsumer(streams, "main.consumer.");
         config.put(ConsumerRules.GROUP, "of the application");
         config.remove("partition.assignment.strategy");
+        // The assignor of Streams reads this key, so it is no mistake in the consumer.
+        config.remove(StreamsPreset.GLOBAL_HANDLING);
         // Streams appends the number of the thread, which makes an empty id valid.
         config.replace(ConsumerRules.INSTANCE, "", "-1");
         if (StreamsRules.brokersAssignStandbys(streams) || streams.isUnresolved(ConsumerRules.PROTOCOL)) {

@@ -2,6 +2,7 @@
 package io.quorate.client;
 
 import java.nio.file.Path;
+import java.util.Set;
 
 /**
  * Settings for Kafka Streams applications. Keys and class names are plain strings, so Quorate does not depend on Streams.
@@ -20,6 +21,11 @@ import java.nio.file.Path;
 public final class StreamsPreset {
     private static final String RESILIENCE = "Kafka Streams, configuring for resiliency";
     private static final String ERRORS = "org.apache.kafka.streams.errors.";
+
+    private static final String DESERIALIZATION_HANDLER = "deserialization.exception.handler";
+    private static final String PROCESSING_HANDLER = "processing.exception.handler";
+    static final String GLOBAL_HANDLING = "processing.exception.handler.global.enabled";
+    private static final String GLOBAL_HANDLING_OF_ASSIGNOR = "main.consumer." + GLOBAL_HANDLING;
 
     private StreamsPreset() {}
 
@@ -84,14 +90,38 @@ public final class StreamsPreset {
                         "state survives topology changes; Streams fails to start with unnamed stores",
                         "KIP-1111")
                 .set(
-                        "deserialization.exception.handler",
+                        DESERIALIZATION_HANDLER,
                         ERRORS + "LogAndFailExceptionHandler",
                         "fails instead of skipping a record",
                         "Kafka's default")
                 .set(
-                        "processing.exception.handler",
+                        PROCESSING_HANDLER,
                         ERRORS + "LogAndFailProcessingExceptionHandler",
                         "fails instead of skipping a record",
-                        "KIP-1033");
+                        "KIP-1033")
+                .set(
+                        GLOBAL_HANDLING,
+                        true,
+                        "the handler also covers global stores; Streams warns without it",
+                        "Kafka's default from 5.0")
+                .set(
+                        GLOBAL_HANDLING_OF_ASSIGNOR,
+                        true,
+                        "the assignor sees only the consumer's settings, and would still warn",
+                        "our choice");
+    }
+
+    /** Whether a key of the preset must go, because it would hide or extend what the caller has set under another key. */
+    static boolean yieldsTo(String presetKey, Set<String> callerKeys) {
+        return switch (presetKey) {
+            // Streams ignores the older key if both are set.
+            case DESERIALIZATION_HANDLER -> callerKeys.contains("default." + DESERIALIZATION_HANDLER);
+            // The caller's handler may skip records, and has not been chosen for global stores.
+            case GLOBAL_HANDLING -> callerKeys.contains(PROCESSING_HANDLER);
+            default -> {
+                String plain = StreamsClients.withoutClientPrefix(presetKey);
+                yield !plain.equals(presetKey) && callerKeys.contains(plain);
+            }
+        };
     }
 }

@@ -8,6 +8,8 @@ import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -15,12 +17,19 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.errors.LogAndContinueExceptionHandler;
+import org.apache.kafka.streams.errors.LogAndContinueProcessingExceptionHandler;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PresetsTest {
     private static final String SERVERS = "k1:9092,k2:9092,k3:9092";
@@ -198,6 +207,110 @@ class PresetsTest {
                 .contains("[hidden]");
         assertThatThrownBy(() -> preset.with("ssl.key.password", "geheim2")).hasMessageNotContaining("geheim");
         assertThat(config.asMap()).containsEntry("ssl.key.password", new Password("geheim"));
+    }
+
+    @Test
+    void aPluginGetsItsSettingsAsTextAndItsSecretIsStillNotShown() {
+        ClientConfig config = ProducerPreset.zeroLoss(SERVERS, "p")
+                .with("basic.auth.credentials.source", "USER_INFO")
+                .with("basic.auth.user.info", "me:geheim")
+                .build();
+        ConfigDef ofPlugin = new ConfigDef()
+                .define("basic.auth.credentials.source", ConfigDef.Type.STRING, ConfigDef.Importance.LOW, "")
+                .define("basic.auth.user.info", ConfigDef.Type.STRING, ConfigDef.Importance.LOW, "");
+
+        assertThat(ofPlugin.parse(config.asMap())).containsValues("USER_INFO", "me:geheim");
+        assertThat(config.toString()
+                        + config.asMap()
+                        + config.explain()
+                        + config.settings()
+                        + config.springProperties())
+                .doesNotContain("geheim");
+        assertThat(config.springProperties())
+                .containsEntry("spring.kafka.producer.properties.basic.auth.credentials.source", "USER_INFO")
+                .containsEntry("spring.kafka.producer.properties.basic.auth.user.info", "${BASIC_AUTH_USER_INFO}");
+    }
+
+    @Test
+    void aConfigProviderResolvesASecretOfThePreset(@TempDir Path directory) throws IOException {
+        Path secrets = Files.writeString(directory.resolve("secrets.properties"), "key=geheim");
+        ClientConfig config = AdminPreset.operations(SERVERS, "a")
+                .with("config.providers", "file")
+                .with("config.providers.file.class", FileConfigProvider.class.getName())
+                .with("ssl.key.password", "${file:" + secrets + ":key}")
+                .build();
+
+        assertThat(new AdminClientConfig(config.asMap())
+                        .getPassword("ssl.key.password")
+                        .value())
+                .isEqualTo("geheim");
+        assertThat(config.springProperties())
+                .containsEntry("spring.kafka.admin.properties.ssl.key.password", "\\${file:" + secrets + ":key}");
+    }
+
+    @Test
+    void aSecretMayBeRepeated() {
+        ClientConfig config = StreamsPreset.exactlyOnce(SERVERS, "app", "app-1", Path.of("/data/state"))
+                .with("producer.ssl.key.password", "geheim")
+                .with("producer.ssl.key.password", "geheim")
+                .build();
+
+        assertThat(config.asMap()).containsEntry("producer.ssl.key.password", new Password("geheim"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {SERVERS, "example.servicebus.windows.net:9093"})
+    void aPlainOverrideReachesTheClientsOfStreams(String servers) {
+        ClientConfig config = StreamsPreset.highlyAvailable(servers, "app", "app-1", Path.of("/data/state"))
+                .with("request.timeout.ms", 21_000)
+                .with("consumer.request.timeout.ms", 22_000)
+                .with("delivery.timeout.ms", 25_000)
+                .with("acks", "1")
+                .build();
+        StreamsConfig streams = new StreamsConfig(config.asMap());
+
+        assertThat(streams.getProducerConfigs("p"))
+                .containsEntry("request.timeout.ms", 21_000)
+                .containsEntry("delivery.timeout.ms", 25_000)
+                .containsEntry("acks", "1");
+        assertThat(streams.getMainConsumerConfigs("app", "c", 1)).containsEntry("request.timeout.ms", 22_000);
+        assertThat(config.audit().errors()).extracting(AuditFinding::key).containsExactly("producer.acks");
+    }
+
+    @Test
+    void eventHubsLeavesRoomForAPlainDeliveryTimeoutOfStreams() {
+        ClientConfig config = StreamsPreset.highlyAvailable(
+                        "example.servicebus.windows.net:9093", "app", "app-1", Path.of("/data/state"))
+                .with("delivery.timeout.ms", 20_000)
+                .build();
+
+        assertThat(new StreamsConfig(config.asMap()).getProducerConfigs("p"))
+                .containsEntry("delivery.timeout.ms", 20_000)
+                .containsEntry("request.timeout.ms", 10_000);
+    }
+
+    @Test
+    void theCallersHandlersOfStreamsApplyExactlyWhereTheyWereSet() {
+        StreamsConfig streams =
+                new StreamsConfig(StreamsPreset.highlyAvailable(SERVERS, "app", "app-1", Path.of("/data/state"))
+                        .with("default.deserialization.exception.handler", LogAndContinueExceptionHandler.class)
+                        .with("processing.exception.handler", LogAndContinueProcessingExceptionHandler.class)
+                        .build()
+                        .asMap());
+
+        assertThat(streams.deserializationExceptionHandler()).isInstanceOf(LogAndContinueExceptionHandler.class);
+        assertThat(streams.getBoolean("processing.exception.handler.global.enabled"))
+                .isFalse();
+    }
+
+    @Test
+    void springCannotBeGivenThePresetForControllers() {
+        ClientConfig config =
+                AdminPreset.monitoringOfControllers("c1:9093", "a").build();
+
+        assertThatThrownBy(config::springProperties)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("Admin.create");
     }
 
     private static ClusterState newProtocol() {
