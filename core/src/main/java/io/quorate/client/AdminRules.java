@@ -19,7 +19,7 @@ final class AdminRules {
         }
         // The client raises its default to request.timeout.ms, and refuses only a value that was set.
         if (config.isSupplied(API)
-                && !config.isUnresolved(ProducerRules.REQUEST)
+                && config.areKnown(ProducerRules.REQUEST)
                 && config.number(API) < config.number(ProducerRules.REQUEST)) {
             context.report(
                     "A02",

@@ -4,6 +4,8 @@ package io.quorate.client;
 import io.quorate.internal.config.Redaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The state that the rules of a {@link ClientAudit} share: one client's effective configuration, the audit's options, and the findings so
@@ -14,21 +16,24 @@ final class AuditContext {
     private final ClientAudit audit;
     private final String prefix;
     private final List<AuditFinding> findings;
+    private final Set<String> unread;
 
-    private AuditContext(EffectiveConfig config, ClientAudit audit, String prefix, List<AuditFinding> findings) {
+    private AuditContext(
+            EffectiveConfig config, ClientAudit audit, String prefix, List<AuditFinding> findings, Set<String> unread) {
         this.config = config;
         this.audit = audit;
         this.prefix = prefix;
         this.findings = findings;
+        this.unread = unread;
     }
 
     static AuditContext of(EffectiveConfig config, ClientAudit audit) {
-        return new AuditContext(config, audit, "", new ArrayList<>());
+        return new AuditContext(config, audit, "", new ArrayList<>(), new TreeSet<>());
     }
 
     /** Returns a context for a client that Streams embeds. It adds to the same findings, and prefixes their keys. */
     AuditContext forEmbeddedClient(EffectiveConfig inner, String innerPrefix) {
-        return new AuditContext(inner, audit, innerPrefix, findings);
+        return new AuditContext(inner, audit, innerPrefix, findings, unread);
     }
 
     EffectiveConfig config() {
@@ -51,8 +56,25 @@ final class AuditContext {
         return findings;
     }
 
-    /** Adds a finding that shows the setting's value. Adds nothing if the value is resolved only at run time. */
+    /** Returns what the audit could not read, in alphabetical order. */
+    List<String> unread() {
+        return List.copyOf(unread);
+    }
+
+    /** Makes the report incomplete. */
+    void addUnread(String what) {
+        unread.add(Secrets.hideEmbedded(what));
+    }
+
+    /** Adds a finding that shows the setting's value. Adds nothing if the value is unknown, because the rule then saw the default. */
     void report(String rule, Severity severity, String key, String reason, String fix) {
+        if (config.areKnown(key)) {
+            reportEvenIfRefused(rule, severity, key, reason, fix);
+        }
+    }
+
+    /** Adds a finding for a rule that explains why the client refuses a value. Adds nothing if the value is resolved only at run time. */
+    void reportEvenIfRefused(String rule, Severity severity, String key, String reason, String fix) {
         if (!config.isUnresolved(key)) {
             findings.add(new AuditFinding(rule, severity, prefix + key, config.shown(key), reason, fix));
         }

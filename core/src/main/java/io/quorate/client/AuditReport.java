@@ -14,14 +14,22 @@ import java.util.Map;
  * @param goal the tuning goal that the configuration was audited against, such as no data loss or low latency
  * @param findings all findings, the most severe first
  * @param survival the failures that the client tolerates
+ * @param unread what the audit could not read: keys with unresolved values, sources of settings, and parts of the cluster's state
  */
-public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> findings, Survival survival) {
+public record AuditReport(
+        ClientRole role, ClientGoal goal, List<AuditFinding> findings, Survival survival, List<String> unread) {
     private static final int MOST_KEYS = 5;
     private static final int FIRST_KEYS = 3;
 
-    /** Copies the findings. */
+    /** Copies the lists. */
     public AuditReport {
         findings = List.copyOf(findings);
+        unread = List.copyOf(unread);
+    }
+
+    /** {@return whether the audit could read everything that it checks} If not, a report without errors says nothing about the rest. */
+    public boolean isComplete() {
+        return unread.isEmpty();
     }
 
     /** {@return whether there is an error among the findings} */
@@ -37,7 +45,8 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
     }
 
     /**
-     * Throws if the report contains errors.
+     * Throws if the report contains errors. An incomplete report has one only if its goal forbids loss, and depends on a setting that the
+     * audit could not read.
      *
      * @throws ClientAuditException if there are errors; its message lists all of them
      */
@@ -55,7 +64,7 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
         }
         text.append(": ").append(counted(Severity.ERROR, "error")).append(", ");
         text.append(counted(Severity.WARNING, "warning")).append(", ");
-        text.append(counted(Severity.INFO, "note")).append('\n');
+        text.append(counted(Severity.INFO, "note")).append(isComplete() ? "\n" : "; incomplete\n");
         lines().forEach(line -> text.append("  ").append(line).append('\n'));
         survival.survives()
                 .forEach(one -> text.append("  survives: ").append(one).append('\n'));

@@ -77,7 +77,7 @@ final class ClassRules {
         // If the client runs on another class path than the audit (hasOwnClassPath), a problem here proves nothing.
         for (String name : names(config, key)) {
             problem(name, type)
-                    .ifPresent(problem -> context.report(
+                    .ifPresent(problem -> context.reportEvenIfRefused(
                             "R02",
                             context.audit().hasOwnClassPath() ? Severity.INFO : Severity.ERROR,
                             key,

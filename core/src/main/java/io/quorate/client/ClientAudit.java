@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * shows no secrets. It parses the configuration with the kafka-clients library on the class path. That library may log the settings at INFO
  * level, but does not log passwords. Immutable and thread-safe.
  *
+ * <p>What the audit cannot read, such as an unresolved placeholder or an imported file, makes the report
+ * {@linkplain AuditReport#isComplete() incomplete}. That is an error only if the goal forbids loss and depends on it. For such a goal, a
+ * misspelled key of a guarantee, such as {@code isolation.levl}, is an error too.
+ *
  * <p>For Streams, the embedded producer and consumer are audited as well, and the config keys in their findings begin with
  * {@code producer.} and {@code consumer.}. With spring-kafka on the class path, a missing {@code group.id} or {@code enable.auto.commit} is
  * only a warning, because Spring's Kafka listeners set both.
@@ -86,27 +90,11 @@ public final class ClientAudit {
     /**
      * Audits a configuration.
      *
-     * @param config the client configuration: a map, or {@code Properties}
+     * @param config the client configuration: a map, or {@code Properties}, whose defaults count if the client reads them
      * @return the report with all findings
      */
     public AuditReport audit(Map<?, ?> config) {
-        EffectiveConfig effective = EffectiveConfig.of(role, config);
-        AuditContext context = AuditContext.of(effective, this);
-        CommonRules.check(context);
-        SecurityRules.check(context);
-        ManagedServiceRules.check(context);
-        ClassRules.check(context);
-        switch (role) {
-            case PRODUCER -> ProducerRules.check(context);
-            case CONSUMER -> ConsumerRules.check(context);
-            case ADMIN -> AdminRules.check(context);
-            case STREAMS -> StreamsRules.check(context);
-        }
-        Refusals.check(context);
-        if (cluster != null) {
-            ServerRules.check(context, cluster);
-        }
-        return report(context.findings(), SurvivalAnalysis.of(context));
+        return applyRules(config, FileOmissions.NONE);
     }
 
     /**
@@ -121,10 +109,10 @@ public final class ClientAudit {
             throw new IllegalArgumentException("Cannot audit " + client + ": its role is "
                     + client.role().lowerCase() + ", but this audit is for the role " + role.lowerCase());
         }
-        AuditReport report = audit(client.configToAudit());
+        AuditReport report = applyRules(client.configToAudit(), client.omissions());
         List<AuditFinding> findings = new ArrayList<>(client.findings());
         findings.addAll(report.findings());
-        return report(findings, report.survival());
+        return report(findings, report.survival(), report.unread());
     }
 
     /**
@@ -152,10 +140,33 @@ public final class ClientAudit {
         return reports;
     }
 
+    private AuditReport applyRules(Map<?, ?> config, FileOmissions omissions) {
+        EffectiveConfig effective = EffectiveConfig.of(role, config);
+        AuditContext context = AuditContext.of(effective, this);
+        effective.unreadKeys().forEach(context::addUnread);
+        omissions.unreadSources().forEach(source -> context.addUnread(source.name()));
+        CommonRules.check(context);
+        SecurityRules.check(context);
+        ManagedServiceRules.check(context);
+        ClassRules.check(context);
+        switch (role) {
+            case PRODUCER -> ProducerRules.check(context);
+            case CONSUMER -> ConsumerRules.check(context);
+            case ADMIN -> AdminRules.check(context);
+            case STREAMS -> StreamsRules.check(context);
+        }
+        Refusals.check(context);
+        if (cluster != null) {
+            ServerRules.check(context, cluster);
+        }
+        GuaranteeRules.check(context, omissions);
+        return report(context.findings(), SurvivalAnalysis.of(context, omissions), context.unread());
+    }
+
     private static Set<String> identities(Map<?, ?> config) {
         Set<String> found = new TreeSet<>();
         for (String key : List.of(ConsumerRules.INSTANCE, ProducerRules.TRANSACTIONAL_ID)) {
-            Object value = new HashMap<>(config).get(key);
+            Object value = new HashMap<>(PropertyDefaults.applyTo(config)).get(key);
             if (value != null) {
                 found.add(key + "=" + Secrets.text(value));
             }
@@ -172,12 +183,12 @@ public final class ClientAudit {
                 id,
                 "the clients " + String.join(", ", names) + " use the same id, so they keep fencing each other",
                 "Give each instance a unique id"));
-        return report(more, report.survival());
+        return report(more, report.survival(), report.unread());
     }
 
-    private AuditReport report(List<AuditFinding> findings, Survival survival) {
+    private AuditReport report(List<AuditFinding> findings, Survival survival, List<String> unread) {
         return new AuditReport(
-                role, goal, findings.stream().distinct().sorted(WORST_FIRST).toList(), survival);
+                role, goal, findings.stream().distinct().sorted(WORST_FIRST).toList(), survival, unread);
     }
 
     ClientGoal goal() {

@@ -34,6 +34,7 @@ import java.util.Map;
  * <p>A placeholder such as {@code ${ACKS:all}} is resolved from the files and environment variables, or else from its default value. If a
  * placeholder cannot be resolved, {@link ClientAudit} reports the setting's value as unknown. The same holds for Maven's
  * <code>&#64;name&#64;</code>. If such a value names a Spring profile, a warning says that the profile's settings were not audited.
+ * Imported files are not read. In each of these cases, the report is {@linkplain AuditReport#isComplete() incomplete}.
  *
  * <p>A file that is not for Spring Boot, Quarkus or Connect may put Kafka's keys under custom prefixes, as in {@code myapp.acks}. The
  * {@code read} methods treat each prefix as a plain client file, if the file also sets {@code bootstrap.servers} under that prefix.

@@ -95,6 +95,9 @@ final class ClientTopicRules {
                 Text.plural(names.size(), "topic ", "topics ") + Text.list(names),
                 flaw.reason,
                 flaw.fix));
+        for (Flaw unchecked : List.of(Flaw.HIDDEN, Flaw.UNREPORTED, Flaw.UNREAD)) {
+            flaws.getOrDefault(unchecked, Set.of()).forEach(topic -> context.addUnread("topic " + topic));
+        }
         if (named && context.config().role() == ClientRole.PRODUCER) {
             checkBufferMemory(context, cluster, topics);
         }
@@ -154,6 +157,7 @@ final class ClientTopicRules {
         OptionalInt largest = configs.intValue("max.message.bytes");
         if (context.config().role() == ClientRole.PRODUCER
                 && largest.isPresent()
+                && context.config().areKnown("max.request.size")
                 && context.config().number("max.request.size") > largest.getAsInt()
                 && !topic.isInternal()) {
             add(flaws, Flaw.TOO_SMALL, name);
@@ -170,7 +174,8 @@ final class ClientTopicRules {
                         name -> cluster.topic(name).map(Topic::partitionCount).orElse(0))
                 .sum();
         long batch = context.config().number("batch.size");
-        if (batch * partitions > context.config().number("buffer.memory")) {
+        if (context.config().areKnown("batch.size")
+                && batch * partitions > context.config().number("buffer.memory")) {
             context.report(
                     "P09",
                     Severity.WARNING,

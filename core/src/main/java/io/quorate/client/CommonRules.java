@@ -97,7 +97,7 @@ final class CommonRules {
         boolean wrongControllers = reportIfMalformed(context, CONTROLLERS, controllers);
         if (addresses.isEmpty()) {
             if (controllers.isEmpty()) {
-                context.report(
+                context.reportEvenIfRefused(
                         "C01",
                         Severity.ERROR,
                         BOOTSTRAP,
@@ -237,7 +237,7 @@ final class CommonRules {
         for (String kind : List.of("reconnect", "retry")) {
             String first = kind + ".backoff.ms";
             String most = kind + ".backoff.max.ms";
-            if (config.isSupplied(most) && config.number(most) < config.number(first)) {
+            if (config.isSupplied(most) && config.areKnown(first) && config.number(most) < config.number(first)) {
                 found.add(kind);
                 context.report(
                         "C05",

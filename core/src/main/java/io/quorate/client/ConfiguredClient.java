@@ -22,6 +22,7 @@ public final class ConfiguredClient {
     private final Set<String> setElsewhere;
     private final List<AuditFinding> findings;
     private final Set<String> keysOfOtherRoles;
+    private final FileOmissions omissions;
 
     /** {@code setElsewhere} has the keys that code or a command line may set, so that the audit does not report them as missing. */
     ConfiguredClient(
@@ -36,15 +37,21 @@ public final class ConfiguredClient {
         this.setElsewhere = Set.copyOf(setElsewhere);
         this.findings = List.copyOf(findings);
         this.keysOfOtherRoles = Set.of();
+        this.omissions = FileOmissions.NONE;
     }
 
-    private ConfiguredClient(ConfiguredClient client, List<AuditFinding> findings, Set<String> keysOfOtherRoles) {
+    private ConfiguredClient(
+            ConfiguredClient client,
+            List<AuditFinding> findings,
+            Set<String> keysOfOtherRoles,
+            FileOmissions omissions) {
         this.name = client.name;
         this.role = client.role;
         this.config = client.config;
         this.setElsewhere = client.setElsewhere;
         this.findings = List.copyOf(findings);
         this.keysOfOtherRoles = keysOfOtherRoles;
+        this.omissions = omissions;
     }
 
     /**
@@ -60,14 +67,22 @@ public final class ConfiguredClient {
                 found.add(key);
             }
         }
-        return new ConfiguredClient(this, findings, found);
+        return new ConfiguredClient(this, findings, found, omissions);
     }
 
     /** The same client, with what was found about the file as a whole. */
     ConfiguredClient with(List<AuditFinding> more) {
         List<AuditFinding> all = new ArrayList<>(more);
         all.addAll(findings);
-        return new ConfiguredClient(this, all, keysOfOtherRoles);
+        return new ConfiguredClient(this, all, keysOfOtherRoles, omissions);
+    }
+
+    ConfiguredClient withOmissions(FileOmissions newOmissions) {
+        return new ConfiguredClient(this, findings, keysOfOtherRoles, newOmissions);
+    }
+
+    FileOmissions omissions() {
+        return omissions;
     }
 
     /** {@return the name of the client in the file, such as {@code spring.kafka.producer}} */

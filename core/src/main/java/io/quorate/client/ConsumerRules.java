@@ -13,7 +13,7 @@ final class ConsumerRules {
     static final String PROTOCOL = "group.protocol";
     static final String INSTANCE = "group.instance.id";
     static final String RACK = "client.rack";
-    private static final String RESET = "auto.offset.reset";
+    static final String RESET = "auto.offset.reset";
     private static final String SESSION = "session.timeout.ms";
     private static final String HEARTBEAT = "heartbeat.interval.ms";
     private static final String ASSIGNORS = "partition.assignment.strategy";
@@ -138,8 +138,8 @@ final class ConsumerRules {
         EffectiveConfig config = context.config();
         long session = config.number(SESSION);
         long heartbeat = config.number(HEARTBEAT);
-        if (isClassic(config)) {
-            if (heartbeat >= session && !config.isUnresolved(SESSION)) {
+        if (isClassic(config) && config.areKnown(SESSION)) {
+            if (heartbeat >= session) {
                 context.report(
                         "G06",
                         Severity.ERROR,
@@ -176,7 +176,9 @@ final class ConsumerRules {
         }
         Optional<Duration> perRecord = context.audit().recordTime();
         long records = config.number(POLL_RECORDS);
-        if (perRecord.isPresent() && perRecord.get().toNanos() / 1e6 * records > config.number(POLL_INTERVAL)) {
+        if (perRecord.isPresent()
+                && config.areKnown(POLL_INTERVAL)
+                && perRecord.get().toNanos() / 1e6 * records > config.number(POLL_INTERVAL)) {
             context.report(
                     "G07",
                     Severity.WARNING,
@@ -190,7 +192,7 @@ final class ConsumerRules {
 
     private static void checkFetching(AuditContext context) {
         EffectiveConfig config = context.config();
-        if (!config.isUnresolved(ProducerRules.REQUEST)
+        if (config.areKnown(ProducerRules.REQUEST)
                 && config.number(FETCH_WAIT) >= config.number(ProducerRules.REQUEST)) {
             context.report(
                     "G08",

@@ -4,6 +4,7 @@ package io.quorate.client;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.internal.config.ConfigType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -35,6 +37,7 @@ final class EffectiveConfig {
     private final Map<String, Object> supplied = new TreeMap<>();
     private final Map<String, @Nullable Object> values = new HashMap<>();
     private final Set<String> unresolved = new HashSet<>();
+    private final Set<String> unread = new TreeSet<>();
     private final List<Refusal> refusals = new ArrayList<>();
 
     /** An error with which the client would fail to start. The key is empty if the error is not attributed to a single key. */
@@ -46,7 +49,7 @@ final class EffectiveConfig {
 
     static EffectiveConfig of(ClientRole role, Map<?, ?> given) {
         EffectiveConfig config = new EffectiveConfig(role);
-        config.recordSuppliedValues(given);
+        config.recordSuppliedValues(PropertyDefaults.applyTo(given));
         config.parse();
         if (role != ClientRole.STREAMS) {
             config.applyKafkaConfigClass();
@@ -67,6 +70,9 @@ final class EffectiveConfig {
                     value instanceof Placeholder || (providers && value instanceof String text && text.contains("${"));
             if (filledInLater || key.startsWith(PROVIDERS)) {
                 unresolved.add(key);
+            }
+            if (filledInLater && !(value instanceof Placeholder placeholder && placeholder.isExpected())) {
+                unread.add(key);
             }
             supplied.put(key, value == null ? Missing.VALUE : value);
         }
@@ -204,6 +210,24 @@ final class EffectiveConfig {
         return Collections.unmodifiableSet(unresolved);
     }
 
+    /** Whether the configuration sets the key to a value that the audit could not read, unlike a key that is left to a framework. */
+    boolean isUnread(String key) {
+        return unread.contains(key);
+    }
+
+    Set<String> unreadKeys() {
+        return Collections.unmodifiableSet(unread);
+    }
+
+    /** Whether the values are those that the client would get. For an unresolved or refused value, the default only stands in. */
+    boolean areKnown(String... keys) {
+        return Arrays.stream(keys).noneMatch(key -> isUnresolved(key) || isRefused(key));
+    }
+
+    private boolean isRefused(String key) {
+        return refusals.stream().anyMatch(refusal -> refusal.key().equals(key));
+    }
+
     List<Refusal> refusals() {
         return List.copyOf(refusals);
     }
@@ -221,8 +245,7 @@ final class EffectiveConfig {
 
     /** Returns the effective value for display, with secrets hidden. Returns the supplied value if that is refused or unresolved. */
     String shown(String key) {
-        boolean isRefused = refusals.stream().anyMatch(refusal -> refusal.key().equals(key));
-        boolean isEffective = values.containsKey(key) && !unresolved.contains(key) && !isRefused;
+        boolean isEffective = values.containsKey(key) && areKnown(key);
         Object value = isEffective ? values.get(key) : supplied.get(key);
         return Secrets.shown(key, value);
     }

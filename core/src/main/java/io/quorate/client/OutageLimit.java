@@ -35,13 +35,17 @@ record OutageLimit(long millis, String key) {
 
     /** A setting that the limit depends on and whose value is filled in later. */
     static Optional<String> unknownSetting(EffectiveConfig config) {
+        if (config.isSupplied(ProducerRules.TRANSACTIONAL_ID) && config.isUnresolved(MAX_BLOCK)) {
+            return Optional.of(MAX_BLOCK);
+        }
         return Stream.of(
                         ProducerRules.RETRIES,
                         ProducerRules.DELIVERY,
                         ProducerRules.LINGER,
                         ProducerRules.TRANSACTION,
                         BACKOFF,
-                        MAX_BACKOFF)
+                        MAX_BACKOFF,
+                        MAX_RECONNECT)
                 .filter(config::isUnresolved)
                 .findFirst();
     }

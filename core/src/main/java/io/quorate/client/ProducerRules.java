@@ -100,7 +100,7 @@ final class ProducerRules {
         long delivery = config.number(DELIVERY);
         long request = config.number(REQUEST);
         long linger = config.number(LINGER);
-        boolean known = !config.isUnresolved(REQUEST) && !config.isUnresolved(LINGER);
+        boolean known = config.areKnown(REQUEST, LINGER);
         if (known && config.isSupplied(DELIVERY) && delivery < Math.min(Integer.MAX_VALUE, linger + request)) {
             context.report(
                     "P04",
@@ -167,7 +167,7 @@ final class ProducerRules {
                     "Derive it from the application name and the instance number");
         }
         long transaction = config.number(TRANSACTION);
-        if (transaction < config.number(DELIVERY) && !context.isEmbedded()) {
+        if (config.areKnown(DELIVERY) && transaction < config.number(DELIVERY) && !context.isEmbedded()) {
             context.report(
                     "P07",
                     Severity.WARNING,
@@ -181,7 +181,7 @@ final class ProducerRules {
     private static void checkBatching(AuditContext context) {
         EffectiveConfig config = context.config();
         if (context.goal() == ClientGoal.HIGH_THROUGHPUT) {
-            if (config.number(LINGER) == 0 && config.number(BATCH) <= 16_384) {
+            if (config.areKnown(BATCH) && config.number(LINGER) == 0 && config.number(BATCH) <= 16_384) {
                 context.report(
                         "P08",
                         Severity.INFO,
@@ -198,6 +198,9 @@ final class ProducerRules {
                         "records are sent, replicated and stored uncompressed",
                         "Use zstd or lz4");
             }
+        }
+        if (!config.areKnown(BUFFER)) {
+            return;
         }
         long buffer = config.number(BUFFER);
         if (config.number(BATCH) > buffer) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.client.FileOmissions.UnreadSource;
 import io.quorate.internal.settings.ApplicationSettings;
 import io.quorate.internal.settings.ApplicationSettings.Filled;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +21,8 @@ import java.util.regex.Pattern;
 final class QuarkusClients implements FileClients {
     private static final String KAFKA = "smallrye-kafka";
     private static final String SHARED = "kafka.";
+    private static final String NAMED_MAP = "kafka-configuration";
+    private static final String MORE_FILES = "quarkus.config.locations";
     private static final String CONNECTOR = "mp.messaging.connector.smallrye-kafka.";
     private static final Pattern CHANNEL =
             Pattern.compile("mp\\.messaging\\.(incoming|outgoing)\\.(\"[^\"]+\"|[^.]+)\\.(.+)");
@@ -84,8 +86,9 @@ final class QuarkusClients implements FileClients {
         Map<String, Map<String, String>> channels = channels(role);
         if (channels.isEmpty()) {
             // A client that the application creates itself gets the kafka.* settings, as the map default-kafka-broker.
-            return List.of(
-                    new ConfiguredClient("kafka.*", role, shared(), Set.of("group.id", "application.id"), List.of()));
+            return List.of(withUnreadSources(
+                    new ConfiguredClient("kafka.*", role, shared(), Set.of("group.id", "application.id"), List.of()),
+                    Map.of()));
         }
         List<ConfiguredClient> clients = new ArrayList<>();
         channels.forEach((name, own) -> clients.add(channel(role, name, own)));
@@ -141,7 +144,7 @@ final class QuarkusClients implements FileClients {
         Set<String> elsewhere =
                 sends ? OF_PRODUCERS : Set.of("key.deserializer", "value.deserializer", ConsumerRules.GROUP);
         String title = "mp.messaging." + (sends ? "outgoing." : "incoming.") + name;
-        return new ConfiguredClient(title, role, config, elsewhere, unauditedMapFindings(own))
+        return withUnreadSources(new ConfiguredClient(title, role, config, elsewhere, List.of()), own)
                 .ignoringSharedKeysOfOtherRoles(key -> !own.containsKey(key));
     }
 
@@ -163,17 +166,30 @@ final class QuarkusClients implements FileClients {
         }
     }
 
-    private static List<AuditFinding> unauditedMapFindings(Map<String, String> own) {
-        Set<String> found = new HashSet<>(own.keySet());
-        found.retainAll(Set.of("kafka-configuration"));
-        return found.stream()
-                .map(key -> new AuditFinding(
-                        "F03",
-                        Severity.INFO,
-                        key,
-                        own.getOrDefault(key, ""),
-                        "the settings in this map were not audited",
-                        "Audit that map too"))
+    /** Adds the sources that the audit does not read: a map that the channel names, and further files. */
+    private ConfiguredClient withUnreadSources(ConfiguredClient client, Map<String, String> own) {
+        List<AuditFinding> findings = new ArrayList<>();
+        if (own.containsKey(NAMED_MAP)) {
+            findings.add(new AuditFinding(
+                    "F03",
+                    Severity.INFO,
+                    NAMED_MAP,
+                    own.get(NAMED_MAP),
+                    "the settings in this map were not audited",
+                    "Audit that map too"));
+        }
+        if (entries.containsKey(MORE_FILES)) {
+            findings.add(new AuditFinding(
+                    "F03",
+                    Severity.INFO,
+                    MORE_FILES,
+                    entries.get(MORE_FILES),
+                    "the settings that it adds were not audited",
+                    "Also audit the configuration of the running client"));
+        }
+        List<UnreadSource> sources = findings.stream()
+                .map(finding -> new UnreadSource(finding.key(), true))
                 .toList();
+        return client.with(findings).withOmissions(new FileOmissions(sources, Map.of()));
     }
 }

@@ -15,7 +15,7 @@ final class SecurityRules {
     static void check(AuditContext context) {
         EffectiveConfig config = context.config();
         String protocol = config.text(PROTOCOL).toUpperCase(Locale.ROOT);
-        if (config.isUnresolved(PROTOCOL)) {
+        if (!config.areKnown(PROTOCOL)) {
             return;
         }
         boolean sasl = protocol.startsWith("SASL_");

@@ -174,6 +174,7 @@ final class ServerRules {
     }
 
     static void reportUnchecked(AuditContext context, String what, String why) {
+        context.addUnread(what);
         context.reportObservation(
                 "P10",
                 Severity.WARNING,

@@ -71,7 +71,8 @@ final class SpringClients implements FileClients {
 
     private ConfiguredClient client(ClientRole role) {
         String own = SpringNames.PREFIX + role.lowerCase() + ".";
-        List<AuditFinding> findings = new ArrayList<>(SpringRemarks.of(settings, role));
+        SpringRemarks remarks = SpringRemarks.of(settings, role);
+        List<AuditFinding> findings = new ArrayList<>(remarks.findings());
         findings.addAll(startFailures);
         Map<String, Object> config = new TreeMap<>();
         addFields(SpringNames.PREFIX, SpringNames.COMMON, config, findings);
@@ -83,6 +84,7 @@ final class SpringClients implements FileClients {
         Set<String> elsewhere = addSpringKafkaSettings(role, own, config);
         Set<String> ofItself = settings.map(own + "properties").keySet();
         return new ConfiguredClient(SpringNames.PREFIX + role.lowerCase(), role, config, elsewhere, findings)
+                .withOmissions(remarks.omissions())
                 .ignoringSharedKeysOfOtherRoles(key -> !ofItself.contains(key));
     }
 
@@ -176,10 +178,12 @@ final class SpringClients implements FileClients {
             case PRODUCER ->
                 settings.get(own + "transaction-id-prefix")
                         .ifPresent(prefix -> config.put(ProducerRules.TRANSACTIONAL_ID, filled(prefix)));
+            // Unless application-id is set, the application's name overrides an application.id in the properties map.
             case STREAMS ->
                 Optional.ofNullable(settings.variables().get("SPRING_APPLICATION_NAME"))
                         .or(() -> settings.get("spring.application.name").map(WrittenSetting::value))
-                        .ifPresent(name -> config.putIfAbsent("application.id", filled(name)));
+                        .filter(_ -> settings.get(own + "application-id").isEmpty())
+                        .ifPresent(name -> config.put("application.id", filled(name)));
             case ADMIN -> {}
         }
         return elsewhere;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.client.FileOmissions.UnreadSource;
 import io.quorate.internal.config.KeySuggestion;
 import io.quorate.internal.settings.ApplicationSettings;
 import io.quorate.internal.settings.WrittenSetting;
@@ -8,16 +9,23 @@ import io.quorate.internal.text.NearestName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Finds the {@code spring.kafka} properties that never reach a client (F01), and the parts of a Spring Boot configuration that the audit
  * does not read (F03). {@link SpringClients} attaches these findings to each client.
  */
 final class SpringRemarks {
-    private static final List<String> NOT_READ =
-            List.of("spring.config.import", "spring.config.activate.on-cloud-platform", "spring.kafka.ssl.bundle");
+    private static final String IMPORT = "spring.config.import";
+    private static final String ON_PLATFORM = "spring.config.activate.on-cloud-platform";
+    private static final List<String> NOT_READ = List.of(IMPORT, ON_PLATFORM, "spring.kafka.ssl.bundle");
+    /** Matches inline settings that can reach a client: directly, or by selecting profiles or files. */
+    private static final Pattern MAY_REACH_CLIENTS =
+            Pattern.compile("(?i)kafka|profiles|spring\\.config|\"config[.\"]");
+
     private static final List<String> VARIABLES_NOT_READ = List.of(
             "SPRING_APPLICATION_JSON",
             "SPRING_CONFIG_IMPORT",
@@ -30,21 +38,35 @@ final class SpringRemarks {
     private final ApplicationSettings settings;
     private final ClientRole role;
     private final List<AuditFinding> findings = new ArrayList<>();
+    private final Map<String, String> meantKeys = new TreeMap<>();
 
     private SpringRemarks(ApplicationSettings settings, ClientRole role) {
         this.settings = settings;
         this.role = role;
     }
 
-    static List<AuditFinding> of(ApplicationSettings settings, ClientRole role) {
+    static SpringRemarks of(ApplicationSettings settings, ClientRole role) {
         SpringRemarks remarks = new SpringRemarks(settings, role);
         settings.all().forEach((plain, setting) -> {
             if (plain.startsWith(SpringNames.PREFIX) && remarks.isForThisClient(plain)) {
                 remarks.checkProperty(plain.substring(SpringNames.PREFIX.length()), setting);
             }
         });
+        if (role == ClientRole.CONSUMER) {
+            remarks.checkConsumerProtocol();
+        }
         remarks.reportUnauditedParts();
-        return remarks.findings;
+        return remarks;
+    }
+
+    List<AuditFinding> findings() {
+        return findings;
+    }
+
+    FileOmissions omissions() {
+        List<UnreadSource> sources = new ArrayList<>(unreadSources(settings));
+        settings.unresolvedProfiles().forEach(profile -> sources.add(new UnreadSource("profile " + profile, true)));
+        return new FileOmissions(sources, meantKeys);
     }
 
     private boolean isForThisClient(String plain) {
@@ -68,6 +90,22 @@ final class SpringRemarks {
         }
     }
 
+    /** Boot 3.5 gives only the other clients their own protocol (see {@code applyKafkaConnectionDetailsForConsumer}). */
+    private void checkConsumerProtocol() {
+        String shared = SpringNames.PREFIX + "security.protocol";
+        Optional<String> protocol =
+                settings.get(shared).map(WrittenSetting::value).filter(value -> !value.isEmpty());
+        settings.get(SpringNames.PREFIX + "consumer.security.protocol")
+                .filter(own -> protocol.isPresent() && !protocol.get().equalsIgnoreCase(own.value()))
+                .ifPresent(own -> findings.add(new AuditFinding(
+                        "F01",
+                        Severity.WARNING,
+                        own.name(),
+                        "",
+                        "Spring Boot 3.5 ignores it, and gives the consumer " + shared,
+                        "Move " + shared + " to the sections of the clients that need it")));
+    }
+
     private void reportUnknownProperty(WrittenSetting setting) {
         Optional<ClientRole> section = section(setting.parsed().plain());
         String prefix =
@@ -78,6 +116,11 @@ final class SpringRemarks {
                 .or(() -> SpringNames.near(role, own)
                         .map(near -> "Did you mean " + prefix + KeySuggestion.withUnitReminder(own, near) + "?"));
         if (meant.isPresent()) {
+            kafkaKey(own)
+                    .or(() -> SpringNames.near(role, own)
+                            .map(SpringNames.fields(role)::get)
+                            .map(SpringNames.Field::key))
+                    .ifPresent(key -> meantKeys.put(setting.name(), key));
             reportWithoutEffect(
                     setting, "Spring Boot has no such property, so it is not passed to any client", meant.get());
         } else {
@@ -110,21 +153,27 @@ final class SpringRemarks {
     }
 
     /** Returns the sources of settings that Spring Boot reads and the audit does not. A variable's value may be secret, and is left out. */
-    static List<String> unreadSources(ApplicationSettings settings) {
-        List<String> sources = new ArrayList<>();
+    static List<UnreadSource> unreadSources(ApplicationSettings settings) {
+        List<UnreadSource> sources = new ArrayList<>();
         for (String name : NOT_READ) {
-            settings.list(name).ifPresent(values -> sources.add(name + "=" + String.join(",", values)));
+            settings.list(name).ifPresent(values -> {
+                boolean maySetAnything = name.equals(IMPORT)
+                        || (name.equals(ON_PLATFORM) && settings.hasDocumentWith(name, SpringNames.PREFIX));
+                sources.add(new UnreadSource(name + "=" + String.join(",", values), maySetAnything));
+            });
         }
         new TreeMap<>(settings.variables()).forEach((name, value) -> {
             if (VARIABLES_NOT_READ.contains(name) || value.contains("-Dspring.") || value.contains("--spring.")) {
-                sources.add(name);
+                boolean namesFiles = name.startsWith("SPRING_CONFIG_");
+                sources.add(new UnreadSource(
+                        name, namesFiles || MAY_REACH_CLIENTS.matcher(value).find()));
             }
         });
         return sources;
     }
 
     private void reportUnauditedParts() {
-        unreadSources(settings).forEach(this::reportUnauditedSetting);
+        unreadSources(settings).forEach(source -> reportUnauditedSetting(source.name()));
         for (String profile : settings.unresolvedProfiles()) {
             findings.add(new AuditFinding(
                     "F03",

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Builds the {@link Survival} of an audit report: the failures that the client tolerates, and those that it does not. It runs after the
@@ -23,7 +24,7 @@ final class SurvivalAnalysis {
 
     private SurvivalAnalysis() {}
 
-    static Survival of(AuditContext context) {
+    static Survival of(AuditContext context, FileOmissions omissions) {
         SurvivalAnalysis analysis = new SurvivalAnalysis();
         EffectiveConfig config = context.config();
         // No constructor of Kafka checks the settings of Streams here, so its refusals also come from other rules.
@@ -40,18 +41,31 @@ final class SurvivalAnalysis {
             case ADMIN -> analysis.assessAdmin(config);
             case STREAMS -> analysis.assessStreams(context, config);
         }
+        List<String> sources = omissions.sourcesOfAnySetting();
+        if (!sources.isEmpty()) {
+            analysis.survives.clear();
+            analysis.suffers.addFirst("any failure: what the client survives depends on " + Text.list(sources)
+                    + ", which the audit did not read");
+        }
         return new Survival(analysis.survives, analysis.suffers);
     }
 
     private void assessProducer(AuditContext context, EffectiveConfig config, OutageLimit limit) {
-        if (ProducerRules.hasAcksAll(config)) {
+        if (config.isUnread(ProducerRules.ACKS)) {
+            suffers.add(dependsOn("the loss of a leader: whether acknowledged records survive", ProducerRules.ACKS));
+        } else if (ProducerRules.hasAcksAll(config)) {
             assessLeaderLoss(context);
             assessOutage(config, limit);
         } else {
             suffers.add("the loss of a leader: with acks=" + config.text(ProducerRules.ACKS)
                     + " acknowledged records may be lost");
         }
-        if (ProducerRules.isIdempotent(config)) {
+        Optional<String> unread = Stream.of(ProducerRules.ACKS, ProducerRules.IDEMPOTENCE, ProducerRules.RETRIES)
+                .filter(config::isUnread)
+                .findFirst();
+        if (unread.isPresent()) {
+            suffers.add(dependsOn("lost acknowledgements: whether a retry writes a record twice", unread.get()));
+        } else if (ProducerRules.isIdempotent(config)) {
             survives.add("lost acknowledgements: retries neither duplicate nor reorder records");
         } else if (config.number(ProducerRules.RETRIES) == 0) {
             suffers.add("lost acknowledgements: a record is reported as failed although it was written");
@@ -77,8 +91,7 @@ final class SurvivalAnalysis {
     private void assessOutage(EffectiveConfig config, OutageLimit limit) {
         Optional<String> unknown = OutageLimit.unknownSetting(config);
         if (unknown.isPresent()) {
-            suffers.add(
-                    "an outage: how long records wait depends on " + unknown.get() + ", which is resolved at run time");
+            suffers.add(dependsOn("an outage: how long records wait", unknown.get()));
             return;
         }
         String setting = limit.key() + "=" + config.number(limit.key());
@@ -90,7 +103,7 @@ final class SurvivalAnalysis {
                 + (limit.key().equals(ProducerRules.TRANSACTION) ? ", less the age of the open transaction" : "")
                 + "): records are buffered and sent afterwards; in a longer outage they can fail, with an error to"
                 + " the callback");
-        suffers.add("an outage that fills buffer.memory=" + config.number("buffer.memory")
+        suffers.add("an outage that fills buffer.memory=" + config.shown("buffer.memory")
                 + ", or prevents fetching metadata for a new topic: send() blocks, and fails after max.block.ms="
                 + seconds(config, OutageLimit.MAX_BLOCK));
     }
@@ -185,7 +198,8 @@ final class SurvivalAnalysis {
     private void assessAdmin(EffectiveConfig config) {
         survives.add("the loss of a broker: calls go to other brokers, each for at most default.api.timeout.ms="
                 + seconds(config, "default.api.timeout.ms"));
-        if (config.number(ProducerRules.REQUEST) >= config.number("default.api.timeout.ms")) {
+        if (config.areKnown(ProducerRules.REQUEST, "default.api.timeout.ms")
+                && config.number(ProducerRules.REQUEST) >= config.number("default.api.timeout.ms")) {
             suffers.add("a hung broker: a call to it fails, because request.timeout.ms leaves no time for a retry");
         }
         suffers.add(
@@ -219,7 +233,11 @@ final class SurvivalAnalysis {
     }
 
     private static String seconds(EffectiveConfig config, String key) {
-        return duration(config.number(key));
+        return config.areKnown(key) ? duration(config.number(key)) : config.shown(key);
+    }
+
+    private static String dependsOn(String question, String key) {
+        return question + " depends on " + key + ", which is resolved at run time";
     }
 
     /** Rounds down, so that the report never overstates the outage that a client survives. */

@@ -186,6 +186,20 @@ public final class ApplicationSettings {
     }
 
     /**
+     * Returns whether an active document has a setting together with one under a prefix.
+     *
+     * @param name the setting's name in any spelling
+     * @param prefix the start of the other name, in the form of {@link SettingName#plain()}
+     * @return whether there is such a document
+     */
+    public boolean hasDocumentWith(String name, String prefix) {
+        return documents.stream()
+                .filter(document -> document.get(name).isPresent())
+                .anyMatch(
+                        document -> document.settings().keySet().stream().anyMatch(plain -> plain.startsWith(prefix)));
+    }
+
+    /**
      * Looks up a list. It comes entirely from the document with the highest precedence that has it.
      *
      * @param name the name in any spelling

@@ -31,12 +31,13 @@ class ClientsGuideTest {
     }
 
     @Test
-    void aMisspelledKeyPassesThrowIfErrorsButNotThePrintedCheck(@TempDir Path directory) throws Exception {
+    void aMisspelledKeyOfTuningPassesThrowIfErrorsButNotThePrintedCheck(@TempDir Path directory) throws Exception {
         Guide guide = Guide.of("clients");
         String check = guide.block("java", "\"C04\"");
         ClientConfig misspelled = producerWith("lingr.ms");
 
         misspelled.audit().throwIfErrors();
+        assertThatThrownBy(producerWith("akcs").audit()::throwIfErrors).hasMessageContainingAll("akcs", "acks");
         assertThatThrownBy(() -> assertThat(guide.run(check, Map.of("ClientConfig orders", misspelled), directory))
                         .isEmpty())
                 .cause()
