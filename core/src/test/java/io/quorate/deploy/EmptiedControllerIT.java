@@ -55,7 +55,7 @@ class EmptiedControllerIT {
             IntStream.range(0, 10).mapToObj(i -> "order-" + i).toList();
     private static final Duration LIMIT = Duration.ofMinutes(4);
 
-    private final Map<Integer, RenderedPod> pods = new HashMap<>();
+    private final Map<Integer, RenderedContainer> pods = new HashMap<>();
     private final Map<Integer, TopologyNode> nodes = new HashMap<>();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -63,7 +63,7 @@ class EmptiedControllerIT {
 
     @AfterEach
     void killPods() {
-        pods.values().forEach(RenderedPod::close);
+        pods.values().forEach(RenderedContainer::close);
     }
 
     @Test
@@ -82,7 +82,7 @@ class EmptiedControllerIT {
         pod(lagging).stop();
         writeRecords();
         int leader = quorum().leaderId();
-        RenderedPod emptied = pod(anyNodeExcept(leader, lagging));
+        RenderedContainer emptied = pod(anyNodeExcept(leader, lagging));
         pod(leader).stop();
         emptied.loseDisks();
 
@@ -127,12 +127,12 @@ class EmptiedControllerIT {
         KubernetesManifests manifests =
                 KubernetesManifests.builder(topology.build()).build();
         for (int nodeId : NODES) {
-            pods.put(nodeId, new RenderedPod(manifests, nodeId, directory));
+            pods.put(nodeId, new RenderedContainer(manifests, nodeId, directory));
         }
-        for (RenderedPod pod : pods.values()) {
+        for (RenderedContainer pod : pods.values()) {
             pod.start();
         }
-        for (RenderedPod pod : pods.values()) {
+        for (RenderedContainer pod : pods.values()) {
             await("the pod waits for its permit", () -> pod.isInitialized() || Files.exists(pod.gateFile("waiting")));
             if (!pod.isInitialized()) {
                 Files.createFile(pod.gateFile("permit"));
@@ -230,7 +230,7 @@ class EmptiedControllerIT {
         return Objects.requireNonNull(nodes.get(nodeId)).port(listener).orElseThrow();
     }
 
-    private RenderedPod pod(int nodeId) {
+    private RenderedContainer pod(int nodeId) {
         return Objects.requireNonNull(pods.get(nodeId));
     }
 

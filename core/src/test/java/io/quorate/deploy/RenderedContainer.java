@@ -28,7 +28,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * Runs one pod of generated manifests without Kubernetes: first the command of its init container, and then Kafka's. Each mount is a
  * directory, and each pod's host name is the loopback address, so the nodes must declare different ports.
  */
-final class RenderedPod implements AutoCloseable {
+final class RenderedContainer implements AutoCloseable {
     private static final String GATE = "/tmp/quorate-gate";
     private static final String PROBE = "kafka-metadata-quorum.sh";
     private static final Map<String, String> TOOLS = Map.of(
@@ -48,7 +48,7 @@ final class RenderedPod implements AutoCloseable {
     private int disks;
     private @Nullable Process process;
 
-    RenderedPod(KubernetesManifests manifests, int nodeId, Path directory) throws IOException {
+    RenderedContainer(KubernetesManifests manifests, int nodeId, Path directory) throws IOException {
         this.manifests = manifests;
         this.name = Objects.requireNonNull(manifests.topology().podNames().get(nodeId));
         this.home = directory.resolve(name);
