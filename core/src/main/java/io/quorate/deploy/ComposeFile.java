@@ -8,6 +8,7 @@ import io.quorate.topology.TopologyNode;
 import io.quorate.topology.TopologySecurity;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -20,8 +21,11 @@ import java.util.stream.Collectors;
  * containers connect, give a listener a {@linkplain Listener#inNetwork network name} other than the default, {@link Listener#INTERNAL}. The
  * file publishes the ports of those listeners on the machine's loopback address.
  *
- * <p>After the first start, replace the files as {@link StorageFormat} describes, and recreate the containers one at a time. After
- * {@code docker compose down -v}, a dynamic quorum needs the founding files again.
+ * <p>Once a controller is formatted, it leaves a mark in a second volume. If it later finds the mark and an empty disk, it waits as the pods
+ * of {@link KubernetesManifests} do, and then joins the others. A first start needs no command, also after {@code docker compose down -v}.
+ *
+ * <p>A controller that loses both volumes is a founder again. So after the first start, replace the files as {@link StorageFormat}
+ * describes, and recreate the containers one at a time. After {@code docker compose down -v}, a dynamic quorum then needs the founding files.
  */
 public final class ComposeFile {
     private static final String CONFIG = "/etc/quorate/server.properties";
@@ -35,6 +39,11 @@ public final class ComposeFile {
 
     private static final String USER_OF_IMAGE = "appuser";
 
+    /** A new volume belongs to root, unless it is mounted at a directory of the image, whose owner it then takes. */
+    private static final String DIR_OF_MARK = "/home/" + USER_OF_IMAGE;
+
+    private static final String STORAGE_TOOL = "/opt/kafka/bin/kafka-storage.sh";
+
     private ComposeFile() {}
 
     /**
@@ -44,7 +53,8 @@ public final class ComposeFile {
      * @return the files
      * @throws IllegalArgumentException if the topology uses ZooKeeper, or describes a running cluster with a node that, judging by its
      *     settings or address, was not started from a generated Compose file. Starting that node from the new file could give it an empty
-     *     volume
+     *     volume. Also thrown if a directory with a node's state would be on no volume, such as a {@code metadata.log.dir} that is not one
+     *     of the node's log dirs
      */
     public static List<RenderedFile> of(ClusterTopology topology) {
         return of(topology, Images.OFFICIAL);
@@ -52,7 +62,7 @@ public final class ComposeFile {
 
     /**
      * Renders the files with a custom image. The image must contain the topology's Kafka release in {@code /opt/kafka}, and must have the
-     * user {@code appuser}. A mirror of {@code apache/kafka} meets both requirements.
+     * user {@code appuser}, who owns {@code /home/appuser}. A mirror of {@code apache/kafka} meets these requirements.
      *
      * @param topology the cluster; services are named after the internal hosts of its nodes
      * @param image the image reference, such as {@code registry.example.com/apache/kafka}. If it has no tag or digest, the topology's Kafka
@@ -83,10 +93,13 @@ public final class ComposeFile {
         YamlMap services = new YamlMap();
         YamlMap volumes = new YamlMap();
         for (TopologyNode node : topology.nodes().values()) {
-            Mounts.requireMountable(node);
+            Mounts.requireStateOnVolumes(topology, node);
             services.put(node.host(), service(topology, node, image));
             for (int i = 0; i < node.logDirs().size(); i++) {
                 volumes.put(volume(node, i), new YamlMap());
+            }
+            if (gate(topology, node).isPresent()) {
+                volumes.put(markVolume(node), new YamlMap());
             }
         }
         YamlMap document = new YamlMap().put("name", topology.name()).put("services", services);
@@ -108,7 +121,7 @@ public final class ComposeFile {
                         List.of(script(topology, node)),
                         "Formats the storage if it is new, then execs the broker so that it receives signals.")
                 .put("environment", YamlMap.of("KAFKA_HEAP_OPTS", "-Xms512m -Xmx512m"))
-                .put("volumes", mounts(node))
+                .put("volumes", mounts(topology, node))
                 .put("restart", "unless-stopped")
                 .put(
                         "stop_grace_period",
@@ -126,7 +139,10 @@ public final class ComposeFile {
     }
 
     private static String script(ClusterTopology topology, TopologyNode node) {
-        String format = StorageFormat.of(topology, node.nodeId(), CONFIG).shell("/opt/kafka/bin/kafka-storage.sh");
+        String format = gate(topology, node)
+                .map(gate -> gate.composeCommand(node, CONFIG, STORAGE_TOOL, DIR_OF_MARK + "/quorate-formatted"))
+                .orElseGet(
+                        () -> StorageFormat.of(topology, node.nodeId(), CONFIG).shell(STORAGE_TOOL));
         String start = removeNestedDirCommands(node) + ReferenceGuard.before(topology, node, CONFIG) + format
                 + " && exec /opt/kafka/bin/kafka-server-start.sh " + CONFIG;
         String script = usesImageLogDir(node)
@@ -135,6 +151,10 @@ public final class ComposeFile {
                         + node.logDirs().stream().map(Shell::word).collect(Collectors.joining(" ")) + " && exec su "
                         + USER_OF_IMAGE + " -s /bin/sh -c " + Shell.word(start);
         return escapeDollars(script);
+    }
+
+    private static Optional<FormatGate> gate(ClusterTopology topology, TopologyNode node) {
+        return node.isController() ? FormatGate.of(topology, false) : Optional.empty();
     }
 
     /** Escapes dollar signs, because Compose would substitute variables for them. */
@@ -156,13 +176,20 @@ public final class ComposeFile {
                 .collect(Collectors.joining());
     }
 
-    private static List<Object> mounts(TopologyNode node) {
+    private static List<Object> mounts(ClusterTopology topology, TopologyNode node) {
         List<Object> mounts = new ArrayList<>();
         mounts.add("./" + file(node) + ":" + CONFIG + ":ro");
         for (int i = 0; i < node.logDirs().size(); i++) {
             mounts.add(volume(node, i) + ":" + escapeDollars(node.logDirs().get(i)));
         }
+        if (gate(topology, node).isPresent()) {
+            mounts.add(markVolume(node) + ":" + DIR_OF_MARK);
+        }
         return mounts;
+    }
+
+    private static String markVolume(TopologyNode node) {
+        return node.host() + "-mark";
     }
 
     private static String volume(TopologyNode node, int index) {

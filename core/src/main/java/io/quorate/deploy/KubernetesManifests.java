@@ -22,9 +22,10 @@ import java.util.regex.Pattern;
  * are replaced only when they are deleted ({@code OnDelete}), so Kubernetes never decides which broker restarts next.
  *
  * <p><b>A new cluster starts only after you run {@link #foundingCommand()}.</b> Without that permit, a controller with an empty volume waits
- * until the others show a majority without it, and then joins them. A formatted controller starts at once. There is no such gate with fewer
- * than three controllers, before Kafka 3.7, or with {@code metadata.max.idle.interval.ms=0}, because the others could never show that
- * majority. The advice of {@link StorageFormat} then applies.
+ * until the others show a majority without it, and then joins them. A combined node also waits while the brokers say that it would lead a
+ * partition again. A formatted controller starts at once. Nobody can show that majority with fewer than three controllers, before Kafka 3.7,
+ * or with {@code metadata.max.idle.interval.ms=0}. The pod then waits for a person, or, as one of two dedicated controllers, for the other.
+ * Such a cluster has no gate if it is a single node or has an ephemeral controller. The advice of {@link StorageFormat} then applies.
  *
  * <p>If the topology changes an existing cluster ({@link ClusterTopology#changeFrom}), each added node has a StatefulSet of its own. If the
  * change removes nodes from an existing StatefulSet, move all replicas off those nodes before you apply the file of that StatefulSet.
@@ -82,13 +83,15 @@ public final class KubernetesManifests {
      * Renders the files. Each file contains one or more YAML documents.
      *
      * @return {@code services.yaml}, {@code policies.yaml} and one file for each StatefulSet
+     * @throws IllegalArgumentException if a directory with a node's state would be on no volume, such as a {@code metadata.log.dir} that is
+     *     not one of the node's log dirs
      */
     public List<RenderedFile> files() {
         List<RenderedFile> files = new ArrayList<>();
         ServiceManifests services = new ServiceManifests(topology, settings.namespace());
         files.add(YamlFile.of("services.yaml", services.services()));
         List<YamlMap> policies = new ArrayList<>(budgets.budgets());
-        policies.add(services.networkPolicy());
+        policies.addAll(services.networkPolicies());
         files.add(YamlFile.of("policies.yaml", policies));
         for (StatefulSet set : sets) {
             PodManifests pods = new PodManifests(topology, settings, set, gate);
@@ -103,14 +106,16 @@ public final class KubernetesManifests {
      * POSIX shell, and a {@code kubectl} that may get pods and execute commands in them.
      *
      * <p>The command waits until the pod of every controller waits with an empty volume, and fails if that takes 30 minutes. If a
-     * controller is already formatted, it succeeds without giving a permit. It fails without giving one if a running broker has metadata.
+     * controller is already formatted, it succeeds without giving a permit. It fails without giving one if a running broker has metadata,
+     * and keeps asking while a broker runs that it cannot ask.
      * Never run it for a cluster that has lost the volumes of all its controllers: unless such a broker runs, it would found that cluster
      * again.
      *
      * @return one line for a shell, or empty if there is no permit to give: the manifests are for an existing cluster, or have no gate
      */
     public Optional<String> foundingCommand() {
-        return gate.flatMap(present -> present.foundingCommand(settings.namespace()));
+        return gate.filter(_ -> topology.isForNewCluster())
+                .map(_ -> FoundingCommand.of(topology, settings.namespace()));
     }
 
     /** {@return a map from the name of each StatefulSet to its node ids, in the order of the pod ordinals} */
@@ -283,7 +288,8 @@ public final class KubernetesManifests {
         /**
          * {@return the manifests}
          *
-         * @throws IllegalArgumentException if the topology uses ZooKeeper, or the CPU limit is below the request. For an existing cluster
+         * @throws IllegalArgumentException if the topology uses ZooKeeper, the CPU limit is below the request, or the name of a
+         *     StatefulSet would have more than 52 characters. For an existing cluster
          *     (see {@link ClusterTopology#changeFrom}), the manifests are also refused if a node would get a new host name, and thus an
          *     empty volume, or if you remove a node whose pod ordinal lies between those of two remaining pods of its StatefulSet
          */

@@ -37,7 +37,7 @@ final class PodManifests {
         this.set = set;
         this.first = set.first();
         this.gate = gate;
-        Mounts.requireMountable(first);
+        Mounts.requireStateOnVolumes(topology, first);
         for (TopologyNode node : set.pods().values()) {
             if (!node.logDirs().equals(first.logDirs()) || node.storage() != first.storage()) {
                 throw new IllegalArgumentException("Nodes " + first.nodeId() + " and " + node.nodeId()
@@ -179,7 +179,7 @@ final class PodManifests {
         String config = CONFIG + "/${HOSTNAME}.properties";
         String tool = "/opt/kafka/bin/kafka-storage.sh";
         String script = gate.filter(_ -> first.isController())
-                .map(present -> present.script(first, config, tool))
+                .map(present -> present.podScript(first, config, tool))
                 .orElseGet(() -> "exec "
                         + StorageFormat.of(topology, first.nodeId(), config).shell(tool))
                 // Kubernetes reduces $$ to $ and expands $(NAME).

@@ -4,7 +4,7 @@ package io.quorate.deploy;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Quotes text for a POSIX shell, in the commands of {@link StorageFormat}, {@link ReferenceGuard} and {@link ComposeFile}. */
+/** Quotes text for a POSIX shell, in the commands that this package generates. */
 final class Shell {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
     private static final Pattern EXPANDED = Pattern.compile("^~/|\\$\\{[A-Za-z_]\\w*}|\\$[A-Za-z_]\\w*");

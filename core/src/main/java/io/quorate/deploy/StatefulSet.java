@@ -15,8 +15,16 @@ import java.util.TreeMap;
  * @param pods the nodes by ordinal, without a gap
  */
 record StatefulSet(String name, SortedMap<Integer, TopologyNode> pods) {
+    /** Each pod gets a label with the name, a hyphen and a hash of up to 10 characters, and a label's value may have 63. */
+    private static final int MAX_NAME_LENGTH = 52;
 
     StatefulSet {
+        if (name.length() > MAX_NAME_LENGTH) {
+            throw new IllegalArgumentException("The StatefulSet " + name + " has a name of " + name.length()
+                    + " characters, and Kubernetes may create no pods if it has more than " + MAX_NAME_LENGTH
+                    + ". Give the cluster a shorter name(...), or its nodes shorter racks. A running cluster must keep its"
+                    + " name: add the node without a rack, or in a manifest of your own.");
+        }
         for (int ordinal = pods.firstKey(); ordinal < pods.lastKey(); ordinal++) {
             if (!pods.containsKey(ordinal)) {
                 List<TopologyNode> nodes = List.copyOf(pods.values());

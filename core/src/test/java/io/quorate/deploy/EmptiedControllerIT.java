@@ -34,6 +34,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * One voter lags, the leader is down, and the third node gets an empty volume. If that node is formatted at once, it votes for the lagging
- * one, and the cluster loses all metadata that the lagging voter has missed. The nodes run from the manifests that founded the cluster.
+ * one, and the cluster loses all metadata that the lagging voter has missed. The nodes run from the files that founded the cluster.
  */
 @Tag("full")
 class EmptiedControllerIT {
@@ -54,6 +55,11 @@ class EmptiedControllerIT {
     private static final List<String> RECORDS =
             IntStream.range(0, 10).mapToObj(i -> "order-" + i).toList();
     private static final Duration LIMIT = Duration.ofMinutes(4);
+
+    private enum Platform {
+        KUBERNETES,
+        COMPOSE
+    }
 
     private final Map<Integer, RenderedContainer> pods = new HashMap<>();
     private final Map<Integer, TopologyNode> nodes = new HashMap<>();
@@ -68,19 +74,71 @@ class EmptiedControllerIT {
 
     @Test
     void staticQuorumKeepsItsRecordsBecauseTheEmptiedNodeWaitsForTheLeader() throws Exception {
-        theEmptiedNodeWaitsForTheLeader(QuorumKind.STATIC);
+        theEmptiedNodeWaitsForTheLeader(Platform.KUBERNETES, QuorumKind.STATIC);
     }
 
     @Test
     void dynamicQuorumKeepsItsRecordsBecauseTheEmptiedNodeWaitsForTheLeader() throws Exception {
-        theEmptiedNodeWaitsForTheLeader(QuorumKind.DYNAMIC);
+        theEmptiedNodeWaitsForTheLeader(Platform.KUBERNETES, QuorumKind.DYNAMIC);
     }
 
-    private void theEmptiedNodeWaitsForTheLeader(QuorumKind kind) throws Exception {
-        found(kind);
+    @Test
+    void composeKeepsItsRecordsBecauseTheEmptiedNodeWaitsForTheLeader() throws Exception {
+        theEmptiedNodeWaitsForTheLeader(Platform.COMPOSE, QuorumKind.DYNAMIC);
+    }
+
+    @Test
+    void anEmptiedLastLeaderWaitsUntilTheReplicaWithRecordsLeads() throws Exception {
+        found(Platform.COMPOSE, QuorumKind.STATIC, combinedNodes());
+        writeRecords(
+                new NewTopic(ORDERS.topic(), Map.of(0, List.of(1, 2))).configs(Map.of("min.insync.replicas", "1")));
+        pod(2).stop();
+        await("only the leader is in sync", () -> inSyncReplicas() == 1);
+        pod(1).loseDisks();
+        pod(2).start();
+        pod(1).start();
+
+        await(
+                "the emptied node has seen that the partition has no leader",
+                () -> pod(1).isInitialized() || pod(1).log().contains("Leader: none"));
+        assertThat(pod(1).isInitialized()).as(pod(1).log()).isFalse();
+
+        await("the other replica is elected", () -> {
+            try (Admin admin = Admin.create(clientOf("CLIENT"))) {
+                admin.electLeaders(ElectionType.UNCLEAN, Set.of(ORDERS)).all().get();
+                return true;
+            }
+        });
+        await("both replicas are in sync", () -> inSyncReplicas() == 2);
+        assertThat(readRecords()).isEqualTo(RECORDS);
+    }
+
+    @Test
+    void oneOfTwoDedicatedControllersWaitsOnlyUntilTheOtherRuns() throws Exception {
+        found(
+                Platform.KUBERNETES,
+                QuorumKind.DYNAMIC,
+                List.of(TopologyNode.controller(1), TopologyNode.controller(2), TopologyNode.broker(3)));
+        writeRecords(new NewTopic(ORDERS.topic(), Map.of(0, List.of(3))));
+        long committed = quorum().highWatermark();
+        pod(1).close();
+        pod(2).loseDisks();
+
+        pod(2).start();
+        await("the emptied node waits", () -> Files.exists(pod(2).gateFile("waiting")));
+        pod(1).start();
+
+        await("the quorum commits again", () -> pod(2).isInitialized() && quorum().highWatermark() > committed);
+        assertThat(topics()).contains(ORDERS.topic());
+        assertThat(pod(2).log()).contains("the other controller listens");
+        assertThat(readRecords()).isEqualTo(RECORDS);
+    }
+
+    private void theEmptiedNodeWaitsForTheLeader(Platform platform, QuorumKind kind) throws Exception {
+        found(platform, kind, combinedNodes());
         int lagging = anyNodeExcept(quorum().leaderId());
         pod(lagging).stop();
-        writeRecords();
+        writeRecords(new NewTopic(ORDERS.topic(), Map.of(0, NODES)));
         int leader = quorum().leaderId();
         RenderedContainer emptied = pod(anyNodeExcept(leader, lagging));
         pod(leader).stop();
@@ -111,43 +169,52 @@ class EmptiedControllerIT {
         await("another node leads the quorum", () -> quorum().leaderId() != leader);
     }
 
-    private void found(QuorumKind kind) throws IOException {
+    private static List<TopologyNode.Builder> combinedNodes() {
+        return NODES.stream().map(TopologyNode::combined).toList();
+    }
+
+    private void found(Platform platform, QuorumKind kind, List<TopologyNode.Builder> declared) throws IOException {
         ClusterTopologyBuilder topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
                 .release(KafkaDistribution.CURRENT)
                 .quorum(kind);
-        for (int nodeId : NODES) {
-            TopologyNode node = TopologyNode.combined(nodeId)
-                    .bindAddress("127.0.0.1")
+        for (TopologyNode.Builder builder : declared) {
+            TopologyNode node = builder.bindAddress("127.0.0.1")
                     .port("CLIENT", RenderedCluster.freePort())
                     .port("CONTROLLER", RenderedCluster.freePort())
                     .build();
-            nodes.put(nodeId, node);
+            nodes.put(node.nodeId(), node);
             topology.node(node);
         }
         KubernetesManifests manifests =
                 KubernetesManifests.builder(topology.build()).build();
-        for (int nodeId : NODES) {
-            pods.put(nodeId, new RenderedContainer(manifests, nodeId, directory));
+        for (int nodeId : nodes.keySet()) {
+            pods.put(
+                    nodeId,
+                    platform == Platform.COMPOSE
+                            ? RenderedContainer.ofService(topology.build(), nodeId, directory)
+                            : RenderedContainer.ofPod(manifests, nodeId, directory));
         }
         for (RenderedContainer pod : pods.values()) {
             pod.start();
         }
-        for (RenderedContainer pod : pods.values()) {
-            await("the pod waits for its permit", () -> pod.isInitialized() || Files.exists(pod.gateFile("waiting")));
-            if (!pod.isInitialized()) {
+        if (platform == Platform.KUBERNETES) {
+            List<RenderedContainer> controllers =
+                    nodesWith("CONTROLLER").stream().map(this::pod).toList();
+            await(
+                    "the pods wait for their permits",
+                    () -> controllers.stream().allMatch(pod -> Files.exists(pod.gateFile("waiting"))));
+            for (RenderedContainer pod : controllers) {
                 Files.createFile(pod.gateFile("permit"));
             }
         }
         awaitAllBrokers();
     }
 
-    private void writeRecords() throws Exception {
+    private void writeRecords(NewTopic topic) throws Exception {
         try (Admin admin = Admin.create(clientOf("CLIENT"));
                 KafkaProducer<String, String> producer =
                         new KafkaProducer<>(clientOf("CLIENT"), new StringSerializer(), new StringSerializer())) {
-            admin.createTopics(List.of(new NewTopic(ORDERS.topic(), Map.of(0, NODES))))
-                    .all()
-                    .get();
+            admin.createTopics(List.of(topic)).all().get();
             for (String value : RECORDS) {
                 producer.send(new ProducerRecord<>(ORDERS.topic(), value)).get();
             }
@@ -174,7 +241,8 @@ class EmptiedControllerIT {
     private void awaitAllBrokers() {
         await("all brokers answer", () -> {
             try (Admin admin = Admin.create(clientOf("CLIENT"))) {
-                return admin.describeLogDirs(NODES).allDescriptions().get().size() == NODES.size();
+                List<Integer> brokers = nodesWith("CLIENT");
+                return admin.describeLogDirs(brokers).allDescriptions().get().size() == brokers.size();
             }
         });
     }
@@ -219,11 +287,20 @@ class EmptiedControllerIT {
     private Map<String, Object> clientOf(String listener) {
         return Map.of(
                 listener.equals("CONTROLLER") ? "bootstrap.controllers" : "bootstrap.servers",
-                NODES.stream().map(id -> "127.0.0.1:" + port(id, listener)).collect(Collectors.joining(",")),
+                nodesWith(listener).stream()
+                        .map(id -> "127.0.0.1:" + port(id, listener))
+                        .collect(Collectors.joining(",")),
                 "request.timeout.ms",
                 "15000",
                 "default.api.timeout.ms",
                 "30000");
+    }
+
+    private List<Integer> nodesWith(String listener) {
+        return nodes.values().stream()
+                .filter(node -> listener.equals("CONTROLLER") ? node.isController() : node.isBroker())
+                .map(TopologyNode::nodeId)
+                .toList();
     }
 
     private int port(int nodeId, String listener) {

@@ -13,43 +13,24 @@ import io.quorate.topology.TopologySecurity;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Runs the gate's script and the founding command with stub tools. The property {@code gate.shell} can name another shell. */
+/** Runs the gate's script with stub tools. */
 @Tag("sweep")
-class FormatGateTest {
+class FormatGateTest extends ScriptFixture {
     private static final String STILL_WAITING = "still waiting";
     private static final String PERMIT = "touch gate/permit; exit 1";
-
-    @TempDir
-    Path directory;
-
-    private static ClusterTopologyBuilder base() {
-        return ClusterTopology.builder("q1Sh-9_ISia_zwGINzRvyQ").release("4.4.0");
-    }
-
-    private static ClusterTopologyBuilder three() {
-        return base().quorum(QuorumKind.DYNAMIC).combined(1, 2, 3);
-    }
-
-    private static KubernetesManifests manifests(ClusterTopologyBuilder topology) {
-        return KubernetesManifests.builder(topology.build()).build();
-    }
 
     private static String mark(int highWatermark) {
         return "printf 'LeaderId:  2\\nHighWatermark:          " + highWatermark + "\\nMaxFollowerLag: 0\\n'";
@@ -127,11 +108,15 @@ class FormatGateTest {
     }
 
     private static KubernetesManifests ephemeral(String release) {
-        ClusterTopologyBuilder topology = base().release(release).quorum(QuorumKind.DYNAMIC);
+        return manifests(ephemeralNodes(release).quorum(QuorumKind.DYNAMIC));
+    }
+
+    private static ClusterTopologyBuilder ephemeralNodes(String release) {
+        ClusterTopologyBuilder topology = base().release(release);
         Stream.of(1, 2, 3)
                 .forEach(id -> topology.node(
                         TopologyNode.combined(id).storage(Storage.EPHEMERAL).build()));
-        return manifests(topology);
+        return topology;
     }
 
     @Test
@@ -183,12 +168,151 @@ class FormatGateTest {
     }
 
     @Test
-    void thereIsNoGateWhereItsWaitCouldNeverEndOrTheUserDeclinesIt() throws Exception {
+    void aCombinedNodeWaitsWhileItCouldLeadAPartitionWithAnotherReplica() throws Exception {
+        for (String partition : List.of(
+                "Leader: 1\tReplicas: 1,2\tIsr: 1,2",
+                "Leader: none\tReplicas: 2,1\tIsr: 1",
+                "Leader: none\tReplicas: 2,1\tIsr: \tElr: 2,1\tLastKnownElr: ",
+                "Leader: none\tReplicas: 2,1\tIsr: \tElr: \tLastKnownElr: 1")) {
+            write("topics", "echo '\tTopic: orders\tPartition: 0\t" + partition + "'");
+            assertThat(gate(manifests(three()), mark(9), mark(10)))
+                    .contains(STILL_WAITING, "Topic: orders", "A partition is offline");
+            assertThat(gate(manifests(three()), mark(9), mark(10), "echo > topics; " + mark(10)))
+                    .as("the majority must still be there")
+                    .contains(STILL_WAITING);
+            assertThat(gate(manifests(three()), mark(9), mark(10))).contains("storage format");
+        }
+    }
+
+    @Test
+    void aCombinedNodeDoesNotWaitForPartitionsThatItCannotHarm() throws Exception {
+        write("topics", """
+                echo 'Topic: alone\tPartition: 0\tLeader: none\tReplicas: 1\tIsr: 1'
+                echo 'Topic: led\tPartition: 1\tLeader: 11\tReplicas: 1,11\tIsr: 1,11'
+                echo 'Topic: behind\tPartition: 1\tLeader: none\tReplicas: 1,11,21\tIsr: 11,21\tElr: \tLastKnownElr: 11'
+                """);
+
+        assertThat(gate(manifests(three()), mark(9), mark(10))).contains("storage format");
+    }
+
+    @Test
+    void aCombinedNodeWaitsForSilentBrokersButNeedsNoAcl() throws Exception {
+        write("topics", "echo Timed out waiting for a node assignment; exit 1");
+        assertThat(gate(manifests(three()), mark(9), mark(10))).contains(STILL_WAITING, "no broker has said");
+        assertThat(gate(
+                        manifests(base().controllers(1, 2, 3)
+                                .node(TopologyNode.combined(4).build())),
+                        mark(9),
+                        mark(10)))
+                .as("a dedicated controller leads no partition")
+                .contains("storage format");
+
+        write("topics", "echo Topic authorization failed; exit 1");
+        assertThat(gate(manifests(three()), mark(9), mark(10)))
+                .containsSubsequence("It is unknown", "authorization failed", "storage format");
+    }
+
+    @Test
+    void theProbeOfPartitionsLogsInAsTheNodeDoes() throws Exception {
+        ClusterTopologyBuilder secured = three().listener(Listener.clients("CLIENT", 9092, SecurityProtocol.SASL_SSL))
+                .listener(Listener.controller("QUORUM", 9093, SecurityProtocol.SSL))
+                .security(TopologySecurity.builder("/secrets")
+                        .scram("SCRAM-SHA-512")
+                        .build());
+        write("topics", "cp gate/probe.conf client.conf");
+        assertThat(gate(manifests(secured), mark(9), mark(10))).contains("storage format");
+
+        Properties probe = new Properties();
+        try (Reader reader = Files.newBufferedReader(directory.resolve("client.conf"))) {
+            probe.load(reader);
+        }
+        assertThat(probe)
+                .containsEntry("security.protocol", "SASL_SSL")
+                .containsEntry("sasl.mechanism", "SCRAM-SHA-512")
+                .containsEntry(
+                        "sasl.jaas.config",
+                        secured.build().nodeProperties(1).get("listener.name.client.scram-sha-512.sasl.jaas.config"));
+    }
+
+    @Test
+    void oneOfTwoDedicatedControllersWaitsForTheOtherAndKeepsItsVote() throws Exception {
+        KubernetesManifests two =
+                manifests(base().quorum(QuorumKind.DYNAMIC).controllers(1, 2).brokers(3));
+
+        assertThat(two.foundingCommand()).isPresent();
+        String script = podScript(two, "kafka-controller-0");
+        assertThat(runGate("", script)).contains(STILL_WAITING).doesNotContain("storage format");
+        assertThat(runGate("", script, "exit 1", "exit 0"))
+                .contains("the other controller listens", " --initial-controllers 1@");
+    }
+
+    @Test
+    void withoutAProbeOnlyAPersonEndsTheWait() throws Exception {
         for (KubernetesManifests manifests : List.of(
-                manifests(base().combined(1)),
+                manifests(base().node(TopologyNode.combined(1).build())
+                        .node(TopologyNode.broker(2).build())),
                 manifests(base().combined(1, 2)),
                 manifests(base().combined(1, 2, 3).release("3.6.2")),
-                manifests(three().property("metadata.max.idle.interval.ms", "0")),
+                manifests(three().property("metadata.max.idle.interval.ms", "0")))) {
+            assertThat(manifests.foundingCommand()).isPresent();
+            String script = podScript(manifests, "kafka-node-0");
+            assertThat(runGate("", script)).contains(STILL_WAITING, "create gate/join");
+            for (String file : List.of("permit", "join")) {
+                assertThat(runGate("sleep() { touch gate/" + file + "; }\n", script))
+                        .contains("gate/" + file + " exists", "storage format");
+            }
+        }
+    }
+
+    @Test
+    void aComposeServiceFoundsOnlyUntilItHasLeftItsMark() throws Exception {
+        ClusterTopology topology = three().build();
+        assertThat(service(topology)).startsWith("storage format").contains(" --initial-controllers 1@", "server ");
+
+        assertThat(service(topology, PERMIT))
+                .contains(STILL_WAITING, "docker compose down -v")
+                .doesNotContain("storage format");
+        assertThat(service(topology, mark(9), mark(10))).contains(" --no-initial-controllers\nserver ");
+
+        Files.delete(directory.resolve("home/quorate-formatted"));
+        assertThat(service(topology)).contains(" --initial-controllers 1@");
+    }
+
+    @Test
+    void aComposeServiceOfAnEarlierReleaseStartsAtOnceAndGetsItsMark() throws Exception {
+        ClusterTopology topology = three().quorum(QuorumKind.STATIC).build();
+        ClusterTopology running = topology.changeFrom(topology).topology();
+        write("data/meta.properties", "");
+        assertThat(service(running)).startsWith("storage format");
+        assertThat(service(running)).startsWith("storage format");
+
+        Files.delete(directory.resolve("data/meta.properties"));
+        assertThat(service(running)).contains(STILL_WAITING).doesNotContain("storage format");
+    }
+
+    @Test
+    void aFormatThatFailsLeavesNoMark() throws Exception {
+        write("storage", "exit 1");
+
+        assertThat(service(three().build())).doesNotContain("server ");
+        assertThat(directory.resolve("home")).isEmptyDirectory();
+    }
+
+    @Test
+    void withoutAProbeAControllerThatWouldGetNoVoteDoesNotWait() throws Exception {
+        ClusterTopology quiet =
+                three().property("metadata.max.idle.interval.ms", "0").build();
+        KubernetesManifests running =
+                KubernetesManifests.builder(quiet.changeFrom(quiet).topology()).build();
+
+        assertThat(gate(running)).startsWith("storage format").contains("--no-initial-controllers");
+    }
+
+    @Test
+    void thereIsNoGateWhereItWouldOnlyBeInTheWayOrTheUserDeclinesIt() throws Exception {
+        for (KubernetesManifests manifests : List.of(
+                manifests(base().combined(1)),
+                manifests(ephemeralNodes("3.6.2").quorum(QuorumKind.STATIC)),
                 KubernetesManifests.builder(three().build()).foundUnattended().build())) {
             assertThat(manifests.foundingCommand()).isEmpty();
             assertThat(gate(manifests)).startsWith("storage format").doesNotContain("--no-initial-controllers");
@@ -200,126 +324,58 @@ class FormatGateTest {
         assertThat(gate(manifests(base().controllers(1, 2, 3).brokers(4)))).startsWith("storage format");
     }
 
-    @Test
-    void theCommandGivesThePermitsOnlyWhenTheLastPodWaits() throws Exception {
-        assertThat(found("*node-2*test*) [ $(cat clock) -gt 600 ];;"))
-                .containsSubsequence(
-                        "wait for one: kafka-node-2",
-                        "permit kafka-node-0",
-                        "permit kafka-node-1",
-                        "permit kafka-node-2")
-                .endsWith("status 0\n");
-    }
-
-    @Test
-    void theCommandEndsWithoutAPermitIfAPodNeverStarts() throws Exception {
-        assertThat(found("*node-2*) exit 1;;"))
-                .contains("Gave up")
-                .doesNotContain("permit kafka")
-                .endsWith("status 1\n");
-    }
-
-    @Test
-    void theCommandGivesNoPermitToAReplacedVolumeBesideAFormattedController() throws Exception {
-        assertThat(found("*get*node-2*) printf 0;;"))
-                .doesNotContain("permit kafka")
-                .endsWith("status 0\n");
-    }
-
-    @Test
-    void theCommandRepeatsAPermitThatFailed() throws Exception {
-        assertThat(found("*node-1*touch*) [ $(cat clock) -gt 600 ] && echo permit $4;;"))
-                .containsSubsequence("Cannot create", "permit kafka-node-1", "permit kafka-node-2")
-                .endsWith("status 0\n");
-    }
-
-    @Test
-    void theCommandFailsWithoutAPermitIfABrokerHasMetadata() throws Exception {
-        write("data/__cluster_metadata-0/00000000000000000000.log", "a batch");
-
-        assertThat(foundWithBrokers())
-                .contains("kafka-broker-1 has metadata", "Controller disks are lost")
-                .doesNotContain("permit kafka")
-                .endsWith("status 1\n");
-    }
-
-    @Test
-    void theCommandIsNotHeldUpByBrokersThatWaitForTheFirstQuorum() throws Exception {
-        assertThat(foundWithBrokers()).contains("permit kafka-controller-2").endsWith("status 0\n");
-
-        write("data/meta.properties", "cluster.id=q1Sh-9_ISia_zwGINzRvyQ");
-        write("data/__cluster_metadata-0/00000000000000000000.log", "");
-        write("data/__cluster_metadata-0/quorum-state", "{}");
-        assertThat(foundWithBrokers()).contains("permit kafka-controller-2").endsWith("status 0\n");
-    }
-
-    /** The first broker's pod has not started, and the second has the volume {@code data}. */
-    private String foundWithBrokers() throws Exception {
-        return found(
-                base().controllers(1, 2, 3).brokers(4, 5),
-                "*broker-0*) exit 1;; *broker-1*) shift 8; path=$1; shift; find \".${path#/var/lib/kafka}\" \"$@\";;");
-    }
-
-    private String found(String branch) throws Exception {
-        return found(three(), branch);
-    }
-
-    /** Runs the founding command. All pods wait, unless the given branch of {@code kubectl} differs. Each pause takes five minutes. */
-    private String found(ClusterTopologyBuilder topology, String branch) throws Exception {
-        write("clock", "0");
-        write("kubectl", "case \"$*\" in " + branch + " *touch*) echo permit $4;; esac");
-        return run("kubectl() { sh ./kubectl \"$@\"; }; date() { cat clock; };"
-                + " sleep() { echo $(($(cat clock) + 300)) > clock; }; "
-                + manifests(topology).foundingCommand().orElseThrow() + "; echo status $?");
-    }
-
-    /** Runs the script of the first StatefulSet's first pod. Each probe runs the next answer, and the run ends when none is left. */
+    /** Runs the script of the first StatefulSet's first pod. */
     private String gate(KubernetesManifests manifests, String... answers) throws Exception {
         String pod = manifests.statefulSets().keySet().iterator().next() + "-0";
+        return runGate("", podScript(manifests, pod), answers);
+    }
+
+    private String podScript(KubernetesManifests manifests, String pod) throws IOException {
+        String set = pod.substring(0, pod.lastIndexOf('-')) + ".yaml";
         List<Object> documents = new ArrayList<>();
-        new Load(LoadSettings.builder().build())
-                .loadAllFromString(manifests.files().get(2).content())
-                .forEach(documents::add);
+        manifests.files().stream()
+                .filter(file -> file.path().equals(set))
+                .forEach(file -> new Load(LoadSettings.builder().build())
+                        .loadAllFromString(file.content())
+                        .forEach(documents::add));
         write(pod + ".properties", (String) at(documents.get(0), "data", pod + ".properties"));
-        write("answers", String.join("\n", answers) + "\nexit 1\n");
-        write("quorum", "answer=$(head -n 1 answers); tail -n +2 answers > rest; mv rest answers; eval \"$answer\"");
-        String script = (String) at(documents.get(1), "spec", "template", "spec", "initContainers", 0, "command", 2);
-        return run("HOSTNAME=" + pod + "; sleep() { [ -s answers ] || { echo " + STILL_WAITING + "; exit; }; }\n"
+        return "HOSTNAME=" + pod + "\n"
+                + at(documents.get(1), "spec", "template", "spec", "initContainers", 0, "command", 2);
+    }
+
+    /** Runs the command of node 1. Its second volume is the directory {@code home}. */
+    private String service(ClusterTopology topology, String... answers) throws Exception {
+        List<RenderedFile> files = ComposeFile.of(topology);
+        Object compose = new Load(LoadSettings.builder().build())
+                .loadFromString(files.getFirst().content());
+        assertThat(at(compose, "services", "kafka-1", "volumes", 2)).isEqualTo("kafka-1-mark:/home/appuser");
+        assertThat(at(compose, "volumes", "kafka-1-mark")).isEqualTo(Map.of());
+        write("server.properties", files.get(1).content());
+        Files.createDirectories(directory.resolve("home"));
+        return runGate("", (String) at(compose, "services", "kafka-1", "command", 0), answers);
+    }
+
+    /**
+     * Each probe of a controller runs the next answer, and the run ends when none is left. The files {@code topics} and {@code storage}, if a
+     * test has written them, are scripts that stand in for those tools.
+     */
+    private String runGate(String functions, String script, String... answers) throws Exception {
+        write("answers", String.join("\n", answers) + "\n" + (answers.length == 0 ? "" : "exit 1\n"));
+        write(
+                "quorum",
+                "answer=$(head -n 1 answers); tail -n +2 answers > rest; mv rest answers; eval \"${answer:-exit 1}\"");
+        return run("touch topics storage; sleep() { grep -q . answers || { echo " + STILL_WAITING + "; exit; }; }\n"
+                + functions
                 + script.replace("$$", "$")
-                        .replace("/opt/kafka/bin/kafka-storage.sh", "echo storage")
+                        .replace("exec /opt/kafka/bin/kafka-storage.sh", "echo storage")
+                        .replace("/opt/kafka/bin/kafka-storage.sh", "sh ./storage && echo storage")
+                        .replace("/opt/kafka/bin/kafka-server-start.sh", "echo server")
                         .replace("/opt/kafka/bin/kafka-metadata-quorum.sh", "sh ./quorum")
+                        .replace("/opt/kafka/bin/kafka-topics.sh", "sh ./topics")
+                        .replace("bash -c", "sh ./quorum")
                         .replace("/tmp/quorate-gate", "gate")
+                        .replace("/home/appuser", "home")
                         .replace("/var/lib/kafka", ".")
                         .replace("/etc/quorate", "."));
-    }
-
-    private static Object at(Object root, Object... path) {
-        Object node = root;
-        for (Object step : path) {
-            node = Objects.requireNonNull(
-                    step instanceof Integer index ? ((List<?>) node).get(index) : ((Map<?, ?>) node).get(step));
-        }
-        return node;
-    }
-
-    private void write(String name, String content) throws IOException {
-        Path file = directory.resolve(name);
-        Files.createDirectories(file.getParent());
-        Files.writeString(file, content);
-    }
-
-    private String run(String script) throws Exception {
-        Path output = directory.resolve("output");
-        Process shell = new ProcessBuilder(System.getProperty("gate.shell", "sh"), "-c", script)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(shell.waitFor(1, TimeUnit.MINUTES)).isTrue();
-        } finally {
-            shell.destroyForcibly();
-        }
-        return Files.readString(output);
     }
 }
