@@ -25,7 +25,8 @@ import java.util.regex.Pattern;
  * until the others show a majority without it, and then joins them. A combined node also waits while the brokers say that it would lead a
  * partition again. A formatted controller starts at once. Nobody can show that majority with fewer than three controllers, before Kafka 3.7,
  * or with {@code metadata.max.idle.interval.ms=0}. The pod then waits for a person, or, as one of two dedicated controllers, for the other.
- * Such a cluster has no gate if it is a single node or has an ephemeral controller. The advice of {@link StorageFormat} then applies.
+ * A cluster that would wait for a person has no gate if it is a single node or has an ephemeral controller. The advice of
+ * {@link StorageFormat} then applies.
  *
  * <p>If the topology changes an existing cluster ({@link ClusterTopology#changeFrom}), each added node has a StatefulSet of its own. If the
  * change removes nodes from an existing StatefulSet, move all replicas off those nodes before you apply the file of that StatefulSet.

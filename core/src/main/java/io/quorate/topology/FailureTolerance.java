@@ -31,7 +31,8 @@ import java.util.TreeSet;
  *
  * <p>Data is safe only if no controller votes with an empty disk. A dynamic quorum ensures that once its founding files are replaced by
  * those of {@link ClusterTopology#changeFrom}. A static quorum has no such protection. With either kind, the gate in generated Kubernetes
- * manifests keeps an empty controller down until the others have a majority.
+ * manifests and Compose files keeps an empty controller down until it can join without harm. With Compose, that holds only while the
+ * controller keeps the second volume with its mark.
  */
 public final class FailureTolerance {
     private static final int MAX_LOST_BROKERS_IN_TABLE = 3;
@@ -245,9 +246,10 @@ public final class FailureTolerance {
                                 + " that lost its disk stays down until the others have a leader and have caught up.")
                         .filter(_ -> topology.controllers().size() > 1);
             case DYNAMIC ->
-                Optional.of("Data is safe only if the founding format command is replaced after the first"
-                        + " start, by that of changeFrom(quorate.topology()).topology(), or if the controllers run from"
-                        + " Kubernetes manifests that have the format gate.");
+                Optional.of(
+                        "Data is safe only if the founding format command is replaced after the first"
+                                + " start, by that of changeFrom(quorate.topology()).topology(), or if the controllers run from"
+                                + " generated files that have the format gate, and with Compose also keep the volume with their mark.");
             case ZOOKEEPER -> Optional.empty();
         };
     }

@@ -8,7 +8,8 @@ final class Remedies {
 
     static final String REPLACE_FOUNDING_FILES = "If a node still has the format command that founded the cluster,"
             + " and no gate, an empty disk can erase data. Replace it from this change's topology(), and recreate containers one at"
-            + " a time (docs/topology.md#after-the-first-start). Kubernetes manifests that have the format gate need no"
+            + " a time (docs/topology.md#after-the-first-start). Replace Compose files too, because their gate lets a controller"
+            + " pass that has also lost the volume with its mark. Kubernetes manifests that have the format gate need no"
             + " replacement (docs/topology.md#founding-on-kubernetes).";
 
     /** The way to add nodes to a cluster whose settings a topology cannot express. */

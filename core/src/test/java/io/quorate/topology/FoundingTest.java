@@ -100,6 +100,9 @@ class FoundingTest {
                         ServerProperties.file(dynamic, 1),
                         ComposeFile.of(dynamic).getFirst().content()))
                 .allMatch(text -> text.contains("format command"));
+        assertThat(List.of(dynamic.failureTolerance().table(), change.describe()))
+                .as("the gate of Compose, and its limit")
+                .allSatisfy(text -> assertThat(text).contains("Compose", "mark"));
         assertThat(ServerProperties.file(change.topology(), 1)).doesNotContain("format command");
         assertThat(KubernetesManifests.builder(dynamic.changeFrom(dynamic).topology())
                         .build()
