@@ -56,7 +56,8 @@ enum GateProbe {
 
     /**
      * Finds the partitions that this node still leads, or would lead again, and that have another replica whose records it would erase. Only
-     * silent brokers prolong the wait: any other failure may be for want of an ACL, which a repair must not need.
+     * silent brokers prolong the wait: any other failure may be for want of an ACL, which a repair must not need. A probe that hangs counts as
+     * silence too; {@code timeout} ends it without a word, with status 124, or 143 in BusyBox.
      */
     private static final String LAST_LEADER = """
             if [ -n "$ready" ]; then
@@ -72,7 +73,7 @@ enum GateProbe {
                   echo "If they get no other leader, follow 'A partition is offline' in Quorate's docs/on-call.md."
                   head -n 8 "$gate/led"
                 fi
-              elif grep -qi 'timed out' "$gate/probe.out"; then
+              elif status=$?; [ "$status" -eq 124 ] || [ "$status" -eq 143 ] || grep -qi 'timed out' "$gate/probe.out"; then
                 ready=
                 echo "Waiting: no broker has said whether this empty node could lead partitions again."
               else

@@ -213,6 +213,17 @@ class FormatGateTest extends ScriptFixture {
     }
 
     @Test
+    void aCombinedNodeWaitsIfTheTimeLimitEndedItsProbe() throws Exception {
+        for (int statusOfTimeout : List.of(124, 143)) {
+            write("topics", "exit " + statusOfTimeout);
+
+            assertThat(gate(manifests(three()), mark(9), mark(10)))
+                    .contains(STILL_WAITING, "no broker has said")
+                    .doesNotContain("storage format");
+        }
+    }
+
+    @Test
     void theProbeOfPartitionsLogsInAsTheNodeDoes() throws Exception {
         ClusterTopologyBuilder secured = three().listener(Listener.clients("CLIENT", 9092, SecurityProtocol.SASL_SSL))
                 .listener(Listener.controller("QUORUM", 9093, SecurityProtocol.SSL))
