@@ -13,7 +13,7 @@ import java.util.Optional;
  * one, which erases committed metadata. A pod founds a cluster only with the permit of {@link FoundingCommand}, and a Compose service only
  * if it has never been formatted. {@link GateProbe} ends the wait. ADR 0019 gives the reasons for this design.
  *
- * <p>The script may use only a POSIX shell, BusyBox, Kafka's own tools and the bash that they need, which is what the official image has.
+ * <p>The script may use only a POSIX shell, BusyBox and Kafka's own tools, which is what the official image has.
  */
 final class FormatGate {
     /** The name of the init container that runs the script. */
@@ -79,7 +79,6 @@ final class FormatGate {
         boolean givesVote = topology.isForNewCluster() || topology.quorum() == QuorumKind.STATIC;
         boolean isUseful = switch (probe) {
             case MAJORITY -> true;
-            case OTHER_CONTROLLER -> givesVote;
             // A single node has nothing left to lose, and an ephemeral controller would need a person at every restart.
             case NONE ->
                 givesVote

@@ -16,11 +16,6 @@ import java.util.stream.Collectors;
 enum GateProbe {
     /** The high watermark advances without this controller. */
     MAJORITY,
-    /**
-     * The other one of two dedicated controllers runs. It has all committed metadata, because each commit has needed both. That is not enough
-     * for a combined node, which could become a partition's leader as soon as its vote has restored the quorum.
-     */
-    OTHER_CONTROLLER,
     /** The others cannot show it, so a person decides. */
     NONE;
 
@@ -83,23 +78,10 @@ enum GateProbe {
             fi
             """;
 
-    /** A controller opens its port only behind its own gate. Kafka's tools cannot tell, because they need a leader. */
-    private static final String OPEN_PORT = """
-            for address in %s; do
-              if timeout 5 bash -c 'true < "/dev/tcp/$0"' "$address" 2>/dev/null; then
-                ready="the other controller listens at $address"
-              fi
-            done
-            """;
-
     /** Controllers describe their quorum from Kafka 3.7. Without idle records, the high watermark of a quiet cluster does not advance. */
     static GateProbe of(ClusterTopology topology) {
-        int controllers = topology.controllers().size();
-        if (controllers == 2 && topology.controllers().stream().noneMatch(TopologyNode::isBroker)) {
-            return OTHER_CONTROLLER;
-        }
         String idleInterval = topology.properties().getOrDefault("metadata.max.idle.interval.ms", "500");
-        boolean canShowMajority = controllers >= 3
+        boolean canShowMajority = topology.controllers().size() >= 3
                 && topology.release().isAtLeast(3, 7)
                 && !idleInterval.trim().matches("[+-]?0+");
         return canShowMajority ? MAJORITY : NONE;
@@ -109,7 +91,6 @@ enum GateProbe {
     String explanation() {
         return switch (this) {
             case MAJORITY -> "It waits until the other controllers show a majority without it.";
-            case OTHER_CONTROLLER -> "It waits until the other controller runs.";
             case NONE ->
                 "It cannot ask other controllers. If they have a leader and have caught up, create $gate/join in this container.";
         };
@@ -122,11 +103,6 @@ enum GateProbe {
                 clientSettings(topology, node, listener, config)
                         + HIGH_WATERMARK.formatted(addresses(topology, topology.controllers(), listener))
                         + lastLeaderScript(topology, node, config);
-            case OTHER_CONTROLLER ->
-                OPEN_PORT.formatted(topology.controllers().stream()
-                        .map(controller -> topology.endpoint(controller, listener))
-                        .map(endpoint -> Shell.word(endpoint.host() + "/" + endpoint.port()))
-                        .collect(Collectors.joining(" ")));
             case NONE -> "";
         };
     }

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * <p><b>A new cluster starts only after you run {@link #foundingCommand()}.</b> Without that permit, a controller with an empty volume waits
  * until the others show a majority without it, and then joins them. A combined node also waits while the brokers say that it would lead a
  * partition again. A formatted controller starts at once. Nobody can show that majority with fewer than three controllers, before Kafka 3.7,
- * or with {@code metadata.max.idle.interval.ms=0}. The pod then waits for a person, or, as one of two dedicated controllers, for the other.
+ * or with {@code metadata.max.idle.interval.ms=0}. The pod then waits for a person.
  * A cluster that would wait for a person has no gate if it is a single node or has an ephemeral controller. The advice of
  * {@link StorageFormat} then applies.
  *

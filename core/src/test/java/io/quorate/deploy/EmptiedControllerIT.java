@@ -89,7 +89,7 @@ class EmptiedControllerIT {
 
     @Test
     void anEmptiedLastLeaderWaitsUntilTheReplicaWithRecordsLeads() throws Exception {
-        found(Platform.COMPOSE, QuorumKind.STATIC, combinedNodes());
+        found(Platform.COMPOSE, QuorumKind.STATIC);
         writeRecords(
                 new NewTopic(ORDERS.topic(), Map.of(0, List.of(1, 2))).configs(Map.of("min.insync.replicas", "1")));
         pod(2).stop();
@@ -113,29 +113,8 @@ class EmptiedControllerIT {
         assertThat(readRecords()).isEqualTo(RECORDS);
     }
 
-    @Test
-    void oneOfTwoDedicatedControllersWaitsOnlyUntilTheOtherRuns() throws Exception {
-        found(
-                Platform.KUBERNETES,
-                QuorumKind.DYNAMIC,
-                List.of(TopologyNode.controller(1), TopologyNode.controller(2), TopologyNode.broker(3)));
-        writeRecords(new NewTopic(ORDERS.topic(), Map.of(0, List.of(3))));
-        long committed = quorum().highWatermark();
-        pod(1).close();
-        pod(2).loseDisks();
-
-        pod(2).start();
-        await("the emptied node waits", () -> Files.exists(pod(2).gateFile("waiting")));
-        pod(1).start();
-
-        await("the quorum commits again", () -> pod(2).isInitialized() && quorum().highWatermark() > committed);
-        assertThat(topics()).contains(ORDERS.topic());
-        assertThat(pod(2).log()).contains("the other controller listens");
-        assertThat(readRecords()).isEqualTo(RECORDS);
-    }
-
     private void theEmptiedNodeWaitsForTheLeader(Platform platform, QuorumKind kind) throws Exception {
-        found(platform, kind, combinedNodes());
+        found(platform, kind);
         int lagging = anyNodeExcept(quorum().leaderId());
         pod(lagging).stop();
         writeRecords(new NewTopic(ORDERS.topic(), Map.of(0, NODES)));
@@ -169,25 +148,22 @@ class EmptiedControllerIT {
         await("another node leads the quorum", () -> quorum().leaderId() != leader);
     }
 
-    private static List<TopologyNode.Builder> combinedNodes() {
-        return NODES.stream().map(TopologyNode::combined).toList();
-    }
-
-    private void found(Platform platform, QuorumKind kind, List<TopologyNode.Builder> declared) throws IOException {
+    private void found(Platform platform, QuorumKind kind) throws IOException {
         ClusterTopologyBuilder topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
                 .release(KafkaDistribution.CURRENT)
                 .quorum(kind);
-        for (TopologyNode.Builder builder : declared) {
-            TopologyNode node = builder.bindAddress("127.0.0.1")
+        for (int nodeId : NODES) {
+            TopologyNode node = TopologyNode.combined(nodeId)
+                    .bindAddress("127.0.0.1")
                     .port("CLIENT", RenderedCluster.freePort())
                     .port("CONTROLLER", RenderedCluster.freePort())
                     .build();
-            nodes.put(node.nodeId(), node);
+            nodes.put(nodeId, node);
             topology.node(node);
         }
         KubernetesManifests manifests =
                 KubernetesManifests.builder(topology.build()).build();
-        for (int nodeId : nodes.keySet()) {
+        for (int nodeId : NODES) {
             pods.put(
                     nodeId,
                     platform == Platform.COMPOSE
@@ -198,12 +174,10 @@ class EmptiedControllerIT {
             pod.start();
         }
         if (platform == Platform.KUBERNETES) {
-            List<RenderedContainer> controllers =
-                    nodesWith("CONTROLLER").stream().map(this::pod).toList();
             await(
                     "the pods wait for their permits",
-                    () -> controllers.stream().allMatch(pod -> Files.exists(pod.gateFile("waiting"))));
-            for (RenderedContainer pod : controllers) {
+                    () -> pods.values().stream().allMatch(pod -> Files.exists(pod.gateFile("waiting"))));
+            for (RenderedContainer pod : pods.values()) {
                 Files.createFile(pod.gateFile("permit"));
             }
         }
@@ -241,8 +215,11 @@ class EmptiedControllerIT {
     private void awaitAllBrokers() {
         await("all brokers answer", () -> {
             try (Admin admin = Admin.create(clientOf("CLIENT"))) {
-                List<Integer> brokers = nodesWith("CLIENT");
-                return admin.describeLogDirs(brokers).allDescriptions().get().size() == brokers.size();
+                return admin.describeLogDirs(nodes.keySet())
+                                .allDescriptions()
+                                .get()
+                                .size()
+                        == nodes.size();
             }
         });
     }
@@ -287,20 +264,13 @@ class EmptiedControllerIT {
     private Map<String, Object> clientOf(String listener) {
         return Map.of(
                 listener.equals("CONTROLLER") ? "bootstrap.controllers" : "bootstrap.servers",
-                nodesWith(listener).stream()
+                nodes.keySet().stream()
                         .map(id -> "127.0.0.1:" + port(id, listener))
                         .collect(Collectors.joining(",")),
                 "request.timeout.ms",
                 "15000",
                 "default.api.timeout.ms",
                 "30000");
-    }
-
-    private List<Integer> nodesWith(String listener) {
-        return nodes.values().stream()
-                .filter(node -> listener.equals("CONTROLLER") ? node.isController() : node.isBroker())
-                .map(TopologyNode::nodeId)
-                .toList();
     }
 
     private int port(int nodeId, String listener) {

@@ -246,15 +246,14 @@ class FormatGateTest extends ScriptFixture {
     }
 
     @Test
-    void oneOfTwoDedicatedControllersWaitsForTheOtherAndKeepsItsVote() throws Exception {
+    void oneOfTwoControllersWaitsForAPersonAndKeepsItsVote() throws Exception {
         KubernetesManifests two =
                 manifests(base().quorum(QuorumKind.DYNAMIC).controllers(1, 2).brokers(3));
 
         assertThat(two.foundingCommand()).isPresent();
         String script = podScript(two, "kafka-controller-0");
         assertThat(runGate("", script)).contains(STILL_WAITING).doesNotContain("storage format");
-        assertThat(runGate("", script, "exit 1", "exit 0"))
-                .contains("the other controller listens", " --initial-controllers 1@");
+        assertThat(runGate("sleep() { touch gate/join; }\n", script)).contains(" --initial-controllers 1@");
     }
 
     @Test
@@ -383,7 +382,6 @@ class FormatGateTest extends ScriptFixture {
                         .replace("/opt/kafka/bin/kafka-server-start.sh", "echo server")
                         .replace("/opt/kafka/bin/kafka-metadata-quorum.sh", "sh ./quorum")
                         .replace("/opt/kafka/bin/kafka-topics.sh", "sh ./topics")
-                        .replace("bash -c", "sh ./quorum")
                         .replace("/tmp/quorate-gate", "gate")
                         .replace("/home/appuser", "home")
                         .replace("/var/lib/kafka", ".")
