@@ -6,9 +6,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,24 +24,24 @@ import org.apache.kafka.common.TopicPartitionInfo;
 public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
     private final Supplier<Map<String, Object>> clientConfig;
 
-    ClusterAssert(Admin actual, Supplier<Map<String, Object>> clientConfig) {
-        super(actual, AssertionPoller.byDefault(), ClusterAssert.class);
+    ClusterAssert(Admin actual, Supplier<Map<String, Object>> clientConfig, Supplier<Set<Integer>> stoppedOrPaused) {
+        super(actual, AssertionPoller.byDefault(), stoppedOrPaused, ClusterAssert.class);
         this.clientConfig = clientConfig;
     }
 
     /**
-     * Verifies that exactly these brokers are registered and not fenced.
+     * Verifies that exactly these brokers are registered and not fenced, and that none of them is stopped or paused.
      *
      * @param nodeIds the brokers
      * @return this
      */
     public ClusterAssert hasBrokersOnline(int... nodeIds) {
         NavigableSet<Integer> expected = Observations.sorted(nodeIds);
-        return await(
+        return awaitWithDownNodes(
                 "the online brokers to be " + expected,
                 this::brokers,
-                expected::equals,
-                online -> "online brokers: " + online);
+                (online, down) -> expected.equals(online) && down.includeNoneOf(online),
+                (online, down) -> "online brokers: " + online);
     }
 
     /**
@@ -63,12 +65,10 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return this
      */
     public ClusterAssert isFullyInSync() {
-        return await(
-                "every partition to have a leader and all of its replicas in sync",
-                () -> partitionsThatAreNot(Observations::isFullyInSync),
-                List::isEmpty,
-                behind -> Texts.count(behind.size(), "offline or under-replicated partition") + ":\n  "
-                        + Observations.joinAbbreviated(behind, "\n  "));
+        return awaitEachPartition(
+                "to have a leader and all of its replicas in sync",
+                DownNodes::isFullyInSync,
+                "offline or under-replicated partition");
     }
 
     /**
@@ -77,12 +77,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return this
      */
     public ClusterAssert hasNoOfflinePartitions() {
-        return await(
-                "every partition to have a leader",
-                () -> partitionsThatAreNot(Observations::isLed),
-                List::isEmpty,
-                offline -> Texts.count(offline.size(), "offline partition") + ":\n  "
-                        + Observations.joinAbbreviated(offline, "\n  "));
+        return awaitEachPartition("to have a leader", DownNodes::hasRunningLeader, "offline partition");
     }
 
     /**
@@ -105,7 +100,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return the topic's assertions, with the same timeout
      */
     public TopicAssert topic(String name) {
-        return new TopicAssert(actual, poller(), name, clientConfig);
+        return new TopicAssert(actual, poller(), stoppedOrPaused(), name, clientConfig);
     }
 
     /**
@@ -116,7 +111,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return the partition's assertions, with the same timeout
      */
     public PartitionAssert partition(String topic, int partition) {
-        return new PartitionAssert(actual, poller(), topic, partition);
+        return new PartitionAssert(actual, poller(), stoppedOrPaused(), topic, partition);
     }
 
     /**
@@ -126,7 +121,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return the group's assertions, with the same timeout
      */
     public GroupAssert group(String groupId) {
-        return new GroupAssert(actual, poller(), groupId, clientConfig);
+        return new GroupAssert(actual, poller(), stoppedOrPaused(), groupId, clientConfig);
     }
 
     /**
@@ -135,7 +130,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return the quorum's assertions, with the same timeout
      */
     public QuorumAssert quorum() {
-        return new QuorumAssert(actual, poller());
+        return new QuorumAssert(actual, poller(), stoppedOrPaused());
     }
 
     private NavigableSet<Integer> brokers() throws ExecutionException, InterruptedException, TimeoutException {
@@ -144,13 +139,29 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private List<String> partitionsThatAreNot(Predicate<TopicPartitionInfo> good)
+    private ClusterAssert awaitEachPartition(
+            String expected, BiPredicate<DownNodes, TopicPartitionInfo> fits, String kindOfMisfit) {
+        return awaitWithDownNodes(
+                "every partition " + expected,
+                this::describeAllTopics,
+                (topics, down) -> partitionsThatAreNot(one -> fits.test(down, one), topics)
+                        .isEmpty(),
+                (topics, down) -> {
+                    List<String> misfits = partitionsThatAreNot(one -> fits.test(down, one), topics);
+                    return Texts.count(misfits.size(), kindOfMisfit) + ":\n  "
+                            + Observations.joinAbbreviated(misfits, "\n  ");
+                });
+    }
+
+    private Collection<TopicDescription> describeAllTopics()
             throws ExecutionException, InterruptedException, TimeoutException {
         Collection<String> names = AssertionPoller.get(
                 actual.listTopics(new ListTopicsOptions().listInternal(true)).names());
-        Collection<TopicDescription> topics = AssertionPoller.get(
-                        actual.describeTopics(names).allTopicNames())
-                .values();
+        return AssertionPoller.get(actual.describeTopics(names).allTopicNames()).values();
+    }
+
+    private static List<String> partitionsThatAreNot(
+            Predicate<TopicPartitionInfo> good, Collection<TopicDescription> topics) {
         return topics.stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .filter(one -> !good.test(one))

@@ -25,11 +25,18 @@ import org.jspecify.annotations.Nullable;
 public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     private final String groupId;
     private final GroupLag lag;
+    private final Supplier<Map<String, Object>> clientConfig;
 
-    GroupAssert(Admin actual, AssertionPoller poller, String groupId, Supplier<Map<String, Object>> clientConfig) {
-        super(actual, poller, GroupAssert.class);
+    GroupAssert(
+            Admin actual,
+            AssertionPoller poller,
+            Supplier<Set<Integer>> stoppedOrPaused,
+            String groupId,
+            Supplier<Map<String, Object>> clientConfig) {
+        super(actual, poller, stoppedOrPaused, GroupAssert.class);
         this.groupId = groupId;
-        this.lag = new GroupLag(actual, groupId, clientConfig);
+        this.lag = new GroupLag(actual, groupId);
+        this.clientConfig = clientConfig;
     }
 
     /**
@@ -104,7 +111,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /**
-     * Verifies that the group has at least one committed offset, that each is at the end of its partition, and that no
+     * Verifies that the group has at least one committed offset, that no record follows any of them, and that no
      * assigned partition has records but no committed offset. See {@link #hasLagAtMost(long)}.
      *
      * @return this
@@ -117,25 +124,29 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
      * Verifies the total lag of the partitions that have a committed offset or are assigned to a member. At least one partition must have a
      * committed offset.
      *
-     * <p>The lag of a partition without a committed offset is counted from its start offset, so it is 0 if the partition is empty. With
-     * {@code assertThat(TestCluster)}, which can read records, it is also 0 if the partition holds only aborted transactions. While the
+     * <p>The lag of a partition without a committed offset is counted from its start offset, so it is 0 if the partition is empty. While the
      * group rebalances, its assignment is unknown, so all partitions of its topics count.
      *
-     * @param records the maximum sum of the differences between end offset and committed (or start) offset
+     * <p>With {@code assertThat(TestCluster)}, which can read records, transaction markers and aborted records do not count, but an open
+     * transaction does. With an {@code Admin}, or without {@code READ} on the topic, every offset counts.
+     *
+     * @param records the maximum number of records after the committed (or start) offsets
      * @return this
      */
     public GroupAssert hasLagAtMost(long records) {
         // Kept across polls, so that the assertion does not pass because a member that is stuck leaves the group.
         Set<TopicPartition> assigned = new HashSet<>();
-        return await(
-                "group %s to have a lag of at most %s".formatted(groupId, Texts.count(records, "record")),
-                () -> lags(assigned),
-                lags -> !lags.isEmpty()
-                        && lags.values().stream()
-                                        .mapToLong(GroupLag.Lag::records)
-                                        .sum()
-                                <= records,
-                GroupLag::text);
+        try (WaitingRecords waiting = new WaitingRecords(clientConfig, poller())) {
+            return await(
+                    "group %s to have a lag of at most %s".formatted(groupId, Texts.count(records, "record")),
+                    () -> {
+                        Map<TopicPartition, GroupLag.Lag> lags = lags(assigned);
+                        lag.countRecords(lags, records, waiting);
+                        return lags;
+                    },
+                    lags -> !lags.isEmpty() && GroupLag.sum(lags) <= records,
+                    GroupLag::describeExcess);
+        }
     }
 
     /** Adds the current assignment to {@code assigned}. Returns no lags if the group has no committed offset. */
@@ -156,7 +167,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
             uncommitted.addAll(lag.allPartitionsOfTheTopics(uncommitted));
         }
         uncommitted.removeAll(lags.keySet());
-        lags.putAll(lag.ofUncommitted(uncommitted, poller()));
+        lags.putAll(lag.ofUncommitted(uncommitted));
         return lags;
     }
 

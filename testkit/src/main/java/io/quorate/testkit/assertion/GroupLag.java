@@ -6,20 +6,18 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** Measures a consumer group's lag by partition. Used by {@link GroupAssert}. */
 final class GroupLag {
@@ -28,13 +26,11 @@ final class GroupLag {
 
     private final Admin admin;
     private final String groupId;
-    private final Supplier<Map<String, Object>> clientConfig;
 
     /** {@code clientConfig} throws {@link IllegalStateException} if there is only an admin client. */
-    GroupLag(Admin admin, String groupId, Supplier<Map<String, Object>> clientConfig) {
+    GroupLag(Admin admin, String groupId) {
         this.admin = admin;
         this.groupId = groupId;
-        this.clientConfig = clientConfig;
     }
 
     /** Returns a sorted, mutable map with the lag of each partition that has a committed offset. */
@@ -54,8 +50,8 @@ final class GroupLag {
         return lags;
     }
 
-    /** Returns the lag, counted from the start offset, of those partitions that have records. */
-    Map<TopicPartition, Lag> ofUncommitted(Set<TopicPartition> partitions, AssertionPoller poller)
+    /** Returns the lag, counted from the start offset, of those partitions whose log is not empty. */
+    Map<TopicPartition, Lag> ofUncommitted(Set<TopicPartition> partitions)
             throws ExecutionException, InterruptedException, TimeoutException {
         Set<TopicPartition> existing = ofExistingTopics(partitions);
         Map<TopicPartition, ListOffsetsResultInfo> starts = offsets(existing, OffsetSpec.earliest());
@@ -63,7 +59,7 @@ final class GroupLag {
         for (var end : offsets(existing, OffsetSpec.latest()).entrySet()) {
             long start = Objects.requireNonNull(starts.get(end.getKey())).offset();
             Lag lag = new Lag(false, start, end.getValue().offset());
-            if (lag.records() > 0 && mayHaveRecords(end.getKey(), lag.end(), poller)) {
+            if (lag.records() > 0) {
                 lags.put(end.getKey(), lag);
             }
         }
@@ -93,15 +89,33 @@ final class GroupLag {
         return partitions.stream().filter(one -> names.contains(one.topic())).collect(Collectors.toSet());
     }
 
-    /** Aborted transactions take up offsets, but give a consumer nothing to commit. If the partition cannot be read, its offsets decide. */
-    private boolean mayHaveRecords(TopicPartition partition, long end, AssertionPoller poller)
-            throws InterruptedException, TimeoutException {
-        try (TopicReader<byte[], byte[]> reader = new TopicReader<>(
-                clientConfig.get(), poller, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            return !reader.hasNoRecordBefore(partition, end);
-        } catch (IllegalStateException | KafkaException e) {
-            return true;
+    /**
+     * Replaces lags in offsets by lags in records, until it is clear whether their sum exceeds {@code limit}. The offsets decide if a partition
+     * cannot be read, or if records were deleted before the group had committed them.
+     */
+    void countRecords(Map<TopicPartition, Lag> lags, long limit, WaitingRecords waiting)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        if (sum(lags) <= limit) {
+            return;
         }
+        Map<TopicPartition, ListOffsetsResultInfo> starts = offsets(lags.keySet(), OffsetSpec.earliest());
+        long left = limit;
+        for (var entry : lags.entrySet()) {
+            Lag lag = entry.getValue();
+            if (left >= 0
+                    && lag.records() > 0
+                    && lag.from()
+                            >= Objects.requireNonNull(starts.get(entry.getKey()))
+                                    .offset()) {
+                entry.setValue(
+                        new Lag(lag.isCommitted(), lag.from(), lag.end(), waiting.count(entry.getKey(), lag, left)));
+            }
+            left -= entry.getValue().records();
+        }
+    }
+
+    static long sum(Map<TopicPartition, Lag> lags) {
+        return lags.values().stream().mapToLong(Lag::records).sum();
     }
 
     private Map<TopicPartition, ListOffsetsResultInfo> offsets(Set<TopicPartition> partitions, OffsetSpec spec)
@@ -120,17 +134,30 @@ final class GroupLag {
     }
 
     private static String adviceFor(Map<TopicPartition, Lag> lags) {
-        return lags.values().stream().allMatch(Lag::isCommitted)
+        return lags.values().stream().allMatch(lag -> lag.isCommitted() || lag.records() == 0)
                 ? ""
                 : "\n  A partition without a committed offset counts from its start. If the group skips it on purpose, as with"
-                        + " auto.offset.reset=latest, assert hasCommitted for the others. If it holds only aborted transactions,"
-                        + " use assertThat(TestCluster), which can read it.";
+                        + " auto.offset.reset=latest, assert hasCommitted for the others.";
     }
 
-    /** {@code from} is the committed offset, or the partition's start offset if there is none. */
-    record Lag(boolean isCommitted, long from, long end) {
+    /** Describes lags that are too large, and says so if they may be only transaction markers. */
+    static String describeExcess(Map<TopicPartition, Lag> lags) {
+        return lags.isEmpty()
+                        || lags.values().stream().anyMatch(lag -> lag.counted().isPresent())
+                ? text(lags)
+                : text(lags)
+                        + "\n  No records were read, so transaction markers and aborted records count as lag. To leave them out,"
+                        + " use assertThat(TestCluster) with a principal that may read the topics.";
+    }
+
+    /** {@code from} is the committed offset, or the partition's start offset if there is none. {@code counted} is empty unless the records were read. */
+    record Lag(boolean isCommitted, long from, long end, OptionalLong counted) {
+        Lag(boolean isCommitted, long from, long end) {
+            this(isCommitted, from, end, OptionalLong.empty());
+        }
+
         long records() {
-            return Math.max(0, end - from);
+            return counted.orElse(Math.max(0, end - from));
         }
 
         String text() {

@@ -2,7 +2,9 @@
 package io.quorate.testkit.assertion;
 
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.cluster.internal.OpenClusters;
 import io.quorate.testkit.load.WorkloadReport;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -36,20 +38,27 @@ public final class KafkaAssertions extends Assertions {
      * @return its assertions
      */
     public static ClusterAssert assertThat(TestCluster actual) {
-        return new ClusterAssert(actual.admin(), actual::clientConfig);
+        return new ClusterAssert(actual.admin(), actual::clientConfig, actual::stoppedOrPausedNodes);
     }
 
     /**
-     * Starts assertions about any cluster. To make assertions about records, use {@link #assertThat(TestCluster)} instead.
+     * Starts assertions about any cluster. To make assertions about records, use {@link #assertThat(TestCluster)} instead. Stopped
+     * and paused nodes are known only if the client is a test cluster's {@link TestCluster#admin()}.
      *
      * @param actual a client of the cluster, which is used only for reading and is not closed
      * @return the cluster's assertions
      */
     public static ClusterAssert assertThat(Admin actual) {
-        return new ClusterAssert(actual, () -> {
-            throw new IllegalStateException("An Admin cannot read records. Use assertThat(TestCluster); for an existing"
-                    + " cluster, get one from TestCluster.connect(clientConfig).");
-        });
+        return new ClusterAssert(
+                actual,
+                () -> {
+                    throw new IllegalStateException(
+                            "An Admin cannot read records. Use assertThat(TestCluster); for an existing"
+                                    + " cluster, get one from TestCluster.connect(clientConfig).");
+                },
+                () -> OpenClusters.ownerOf(actual)
+                        .map(TestCluster::stoppedOrPausedNodes)
+                        .orElse(Set.of()));
     }
 
     /**

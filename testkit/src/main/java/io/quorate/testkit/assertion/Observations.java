@@ -38,11 +38,6 @@ final class Observations {
         return partition.leader() != null && !partition.leader().isEmpty();
     }
 
-    static boolean isFullyInSync(TopicPartitionInfo partition) {
-        return isLed(partition)
-                && partition.isr().size() == partition.replicas().size();
-    }
-
     static String partition(String topic, TopicPartitionInfo one) {
         Node leader = one.leader();
         String leading = leader == null || leader.isEmpty() ? "none" : String.valueOf(leader.id());

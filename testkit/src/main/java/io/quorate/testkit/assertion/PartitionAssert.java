@@ -5,9 +5,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -17,8 +19,9 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
     private final String topic;
     private final int partition;
 
-    PartitionAssert(Admin actual, AssertionPoller poller, String topic, int partition) {
-        super(actual, poller, PartitionAssert.class);
+    PartitionAssert(
+            Admin actual, AssertionPoller poller, Supplier<Set<Integer>> stoppedOrPaused, String topic, int partition) {
+        super(actual, poller, stoppedOrPaused, PartitionAssert.class);
         this.topic = topic;
         this.partition = partition;
     }
@@ -29,7 +32,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      * @return this
      */
     public PartitionAssert exists() {
-        return awaitPartition("to exist", one -> true);
+        return awaitPartition("to exist", (down, one) -> true);
     }
 
     /**
@@ -52,7 +55,8 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
         NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return awaitPartition(
                 "to be led by one of " + expected,
-                one -> Observations.isLed(one) && expected.contains(one.leader().id()));
+                (down, one) -> down.hasRunningLeader(one)
+                        && expected.contains(one.leader().id()));
     }
 
     /**
@@ -61,7 +65,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      * @return this
      */
     public PartitionAssert isOffline() {
-        return awaitPartition("to have no leader", one -> !Observations.isLed(one));
+        return awaitPartition("to have no leader", (down, one) -> !Observations.isLed(one));
     }
 
     /**
@@ -74,7 +78,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
         List<Integer> expected = Arrays.stream(nodeIds).boxed().toList();
         return awaitPartition(
                 "to have replicas " + expected + " in this order",
-                one -> Observations.ids(one.replicas()).equals(expected));
+                (down, one) -> Observations.ids(one.replicas()).equals(expected));
     }
 
     /**
@@ -87,7 +91,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
         NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return awaitPartition(
                 "to have ISR " + expected,
-                one -> Observations.sortedIds(one.isr()).equals(expected));
+                (down, one) -> Observations.sortedIds(one.isr()).equals(expected) && down.includeNoneOf(expected));
     }
 
     /**
@@ -96,15 +100,16 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      * @return this
      */
     public PartitionAssert isFullyInSync() {
-        return awaitPartition("to have a leader and all replicas in sync", Observations::isFullyInSync);
+        return awaitPartition("to have a leader and all replicas in sync", DownNodes::isFullyInSync);
     }
 
-    private PartitionAssert awaitPartition(String expected, Predicate<TopicPartitionInfo> fits) {
-        return await(
+    private PartitionAssert awaitPartition(String expected, BiPredicate<DownNodes, TopicPartitionInfo> fits) {
+        return awaitWithDownNodes(
                 "partition %s-%s %s".formatted(topic, partition, expected),
                 this::observe,
-                seen -> seen.filter(fits).isPresent(),
-                seen -> seen.map(one -> Observations.partition(topic, one)).orElse("no such partition"));
+                (seen, down) -> seen.filter(one -> fits.test(down, one)).isPresent(),
+                (seen, down) ->
+                        seen.map(one -> Observations.partition(topic, one)).orElse("no such partition"));
     }
 
     private Optional<TopicPartitionInfo> observe() throws ExecutionException, InterruptedException, TimeoutException {

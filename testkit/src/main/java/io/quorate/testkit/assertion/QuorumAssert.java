@@ -4,8 +4,10 @@ package io.quorate.testkit.assertion;
 import io.quorate.testkit.internal.Texts;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
@@ -13,12 +15,12 @@ import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 
 /** Assertions about the metadata quorum. Each assertion polls until it passes or times out. */
 public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
-    QuorumAssert(Admin actual, AssertionPoller poller) {
-        super(actual, poller, QuorumAssert.class);
+    QuorumAssert(Admin actual, AssertionPoller poller, Supplier<Set<Integer>> stoppedOrPaused) {
+        super(actual, poller, stoppedOrPaused, QuorumAssert.class);
     }
 
     /**
-     * Verifies that the voters are exactly the given nodes.
+     * Verifies that the voters are exactly the given nodes. A voter that is stopped or paused is still a voter.
      *
      * @param nodeIds the ids of the expected voters, in any order
      * @return this
@@ -26,7 +28,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     public QuorumAssert hasVoters(int... nodeIds) {
         NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return awaitQuorum(
-                "to have voters " + expected, seen -> ids(seen.voters()).equals(expected));
+                "to have voters " + expected, (seen, down) -> ids(seen.voters()).equals(expected));
     }
 
     /**
@@ -38,7 +40,8 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     public QuorumAssert hasObservers(int... nodeIds) {
         NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return awaitQuorum(
-                "to have observers " + expected, seen -> ids(seen.observers()).containsAll(expected));
+                "to have observers " + expected,
+                (seen, down) -> ids(seen.observers()).containsAll(expected) && down.includeNoneOf(expected));
     }
 
     /**
@@ -59,12 +62,14 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
      */
     public QuorumAssert isLedByAnyOf(int... nodeIds) {
         NavigableSet<Integer> expected = Observations.sorted(nodeIds);
-        return awaitQuorum("to be led by one of " + expected, seen -> expected.contains(seen.leaderId()));
+        return awaitQuorum(
+                "to be led by one of " + expected,
+                (seen, down) -> expected.contains(seen.leaderId()) && down.includeNoneOf(List.of(seen.leaderId())));
     }
 
     /**
      * Verifies that no voter is more than the given number of records behind the leader's metadata log. The log grows by two records per
-     * second even when the cluster is idle, so a lag of 0 is rare.
+     * second even when the cluster is idle, so a lag of 0 is rare. The assertion fails while a voter is stopped or paused.
      *
      * @param records the maximum lag of a voter
      * @return this
@@ -72,16 +77,17 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     public QuorumAssert hasVoterLagAtMost(long records) {
         return awaitQuorum(
                 "to have a voter lag of at most " + Texts.count(records, "record"),
-                seen -> seen.voters().stream()
-                        .allMatch(voter -> leaderEndOffset(seen) - voter.logEndOffset() <= records));
+                (seen, down) -> down.includeNoneOf(ids(seen.voters()))
+                        && seen.voters().stream()
+                                .allMatch(voter -> leaderEndOffset(seen) - voter.logEndOffset() <= records));
     }
 
-    private QuorumAssert awaitQuorum(String expected, Predicate<QuorumInfo> fits) {
-        return await(
+    private QuorumAssert awaitQuorum(String expected, BiPredicate<QuorumInfo, DownNodes> fits) {
+        return awaitWithDownNodes(
                 "the metadata quorum " + expected,
                 () -> AssertionPoller.get(actual.describeMetadataQuorum().quorumInfo()),
                 fits,
-                QuorumAssert::text);
+                (seen, down) -> text(seen));
     }
 
     private static long leaderEndOffset(QuorumInfo quorum) {

@@ -7,8 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -28,8 +30,13 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     private final String name;
     private final Supplier<Map<String, Object>> clientConfig;
 
-    TopicAssert(Admin actual, AssertionPoller poller, String name, Supplier<Map<String, Object>> clientConfig) {
-        super(actual, poller, TopicAssert.class);
+    TopicAssert(
+            Admin actual,
+            AssertionPoller poller,
+            Supplier<Set<Integer>> stoppedOrPaused,
+            String name,
+            Supplier<Map<String, Object>> clientConfig) {
+        super(actual, poller, stoppedOrPaused, TopicAssert.class);
         this.name = name;
         this.clientConfig = clientConfig;
     }
@@ -72,7 +79,8 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      */
     public TopicAssert hasReplicationFactor(int replicas) {
         return awaitEachPartition(
-                "to have replication factor " + replicas, one -> one.replicas().size() == replicas);
+                "to have replication factor " + replicas,
+                (down, one) -> one.replicas().size() == replicas);
     }
 
     /**
@@ -82,7 +90,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      */
     public TopicAssert isFullyInSync() {
         return awaitEachPartition(
-                "to have a leader and all replicas in sync for every partition", Observations::isFullyInSync);
+                "to have a leader and all replicas in sync for every partition", DownNodes::isFullyInSync);
     }
 
     /**
@@ -91,7 +99,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      * @return this
      */
     public TopicAssert hasNoOfflinePartitions() {
-        return awaitEachPartition("to have a leader for every partition", Observations::isLed);
+        return awaitEachPartition("to have a leader for every partition", DownNodes::hasRunningLeader);
     }
 
     /**
@@ -102,7 +110,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     public TopicAssert isLedByPreferredLeaders() {
         return awaitEachPartition(
                 "to have each partition led by its preferred leader",
-                one -> Observations.isLed(one)
+                (down, one) -> down.hasRunningLeader(one)
                         && one.leader().id() == one.replicas().get(0).id());
     }
 
@@ -243,8 +251,13 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
         return entry == null ? "(no such config)" : String.valueOf(entry.value());
     }
 
-    private TopicAssert awaitEachPartition(String expected, Predicate<TopicPartitionInfo> fits) {
-        return awaitTopic(expected, topic -> topic.partitions().stream().allMatch(fits));
+    private TopicAssert awaitEachPartition(String expected, BiPredicate<DownNodes, TopicPartitionInfo> fits) {
+        return awaitWithDownNodes(
+                "topic " + name + " " + expected,
+                this::observe,
+                (seen, down) ->
+                        seen.topic != null && seen.topic.partitions().stream().allMatch(one -> fits.test(down, one)),
+                (seen, down) -> seen.text);
     }
 
     private TopicAssert awaitTopic(String expected, Predicate<TopicDescription> fits) {

@@ -51,10 +51,18 @@ final class TopicReader<K, V> implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns whether a new reader gets to this offset without finding a record. It does not if a transaction is still open. */
-    boolean hasNoRecordBefore(TopicPartition partition, long offset) throws InterruptedException, TimeoutException {
-        read(List.of(partition), () -> !records.isEmpty());
-        return records.isEmpty() && consumer.position(partition, AssertionPoller.REQUEST_TIMEOUT) >= offset;
+    /**
+     * Counts the committed records from offset {@code from} to {@code end}, and forgets those of earlier calls. Each offset that it does not
+     * get to counts as a record: it stops at an open transaction, and once it has found more than {@code limit} records.
+     */
+    long countRecords(TopicPartition partition, long from, long end, long limit)
+            throws InterruptedException, TimeoutException {
+        records.clear();
+        consumer.assign(List.of(partition));
+        consumer.seek(partition, from);
+        read(List.of(partition), () -> records.size() > limit);
+        long unread = Math.max(0, end - consumer.position(partition, AssertionPoller.REQUEST_TIMEOUT));
+        return unread + records.stream().filter(record -> record.offset() < end).count();
     }
 
     private void read(List<TopicPartition> partitions, BooleanSupplier hasEnough)

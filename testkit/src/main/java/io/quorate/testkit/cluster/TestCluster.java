@@ -196,6 +196,16 @@ public interface TestCluster extends AutoCloseable {
     void resume(int... nodeIds);
 
     /**
+     * Returns the nodes that the testkit knows to be stopped or paused, whatever Kafka still reports about them. It sends no request to
+     * Kafka.
+     *
+     * @return the node ids; always empty for {@link #connect(String)}, which has no access to the processes
+     */
+    default Set<Integer> stoppedOrPausedNodes() {
+        return Set.of();
+    }
+
+    /**
      * Starts stopped nodes in parallel, with their previous ports and data, and waits until they are ready, as defined in {@link #addNode}.
      * Ignores nodes that are running.
      *

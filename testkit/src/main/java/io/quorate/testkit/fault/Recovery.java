@@ -96,9 +96,15 @@ public final class Recovery {
     List<String> missingBesides(Set<Integer> disturbed) {
         List<String> missing = new ArrayList<>();
         try {
+            Set<Integer> stoppedOrPaused = cluster.stoppedOrPausedNodes();
             for (TestNode node : cluster.nodes()) {
-                if (node.state() != NodeState.RUNNING && !disturbed.contains(node.nodeId())) {
+                if (disturbed.contains(node.nodeId())) {
+                    continue;
+                }
+                if (node.state() != NodeState.RUNNING) {
                     missing.add("node " + node.nodeId() + " is not running");
+                } else if (stoppedOrPaused.contains(node.nodeId())) {
+                    missing.add("node " + node.nodeId() + " is paused");
                 }
             }
             if (missing.isEmpty()) {

@@ -6,6 +6,7 @@ import static io.quorate.testkit.assertion.KafkaAssertions.send;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.fault.Recovery;
 import io.quorate.testkit.junit.KafkaTest;
 import io.quorate.testkit.junit.KafkaTopic;
 import io.quorate.testkit.load.Workload;
@@ -13,7 +14,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -27,6 +30,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -64,6 +69,10 @@ class KafkaAssertionsIT {
         cluster.within(Duration.ofSeconds(60)).hasBrokersOnline(1, 3).hasBrokersOffline(2);
         cluster.partition("placed", 0).isLedByAnyOf(1, 3).hasInSyncReplicas(1, 3);
         cluster.quorum().isLedByAnyOf(1, 3);
+        QuorumAssert allDown = new ClusterAssert(nodes.admin(), Map::of, () -> Set.of(1, 2, 3))
+                .within(SHORT)
+                .quorum();
+        assertThatThrownBy(() -> allDown.isLedByAnyOf(1, 3)).hasMessageContaining("stopped or paused");
         cluster.topic("placed").hasNoOfflinePartitions();
         assertThatThrownBy(() -> impatient.as("after the kill").hasBrokersOnline(1, 2, 3))
                 .isInstanceOf(AssertionError.class)
@@ -82,6 +91,127 @@ class KafkaAssertionsIT {
 
         nodes.start(2);
         cluster.hasBrokersOnline(1, 2, 3).isFullyInSync();
+    }
+
+    /** Without a quorum, the surviving broker goes on listing the others as online, leading and in sync. */
+    @Test
+    void aNodeThatIsDownNeverCountsWhileKafkaStillListsIt(TestCluster nodes) throws Exception {
+        NewTopic stale = new NewTopic("stale", Map.of(0, List.of(2, 1, 3)));
+        nodes.admin().createTopics(List.of(stale)).all().get(30, TimeUnit.SECONDS);
+        cluster.hasBrokersOnline(1, 2, 3).isFullyInSync().partition("stale", 0).isLedBy(2);
+
+        nodes.kill(2, 3);
+        try {
+            // This client knows nothing of the kill, so it shows what Kafka reports.
+            try (Admin other = Admin.create(nodes.clientConfig())) {
+                assertThat(other)
+                        .hasBrokersOnline(1, 2, 3)
+                        .partition("stale", 0)
+                        .isLedBy(2)
+                        .isFullyInSync();
+            }
+            for (ClusterAssert knowing : List.of(assertThat(nodes).within(Duration.ZERO), impatient)) {
+                assertThat(List.<ThrowingCallable>of(
+                                () -> knowing.hasBrokersOnline(1, 2, 3),
+                                knowing::isFullyInSync,
+                                knowing::hasNoOfflinePartitions,
+                                knowing.topic("stale")::isFullyInSync,
+                                knowing.topic("stale")::hasNoOfflinePartitions,
+                                knowing.topic("stale")::isLedByPreferredLeaders,
+                                knowing.partition("stale", 0)::isFullyInSync,
+                                () -> knowing.partition("stale", 0).isLedBy(2),
+                                () -> knowing.partition("stale", 0).hasInSyncReplicas(1, 2, 3),
+                                // These two wait until Kafka has noticed.
+                                knowing.partition("stale", 0)::isOffline,
+                                () -> knowing.partition("stale", 0).hasInSyncReplicas(1)))
+                        .allSatisfy(assertion -> assertThatThrownBy(assertion)
+                                .hasMessageContaining("neither online, leading nor in sync: [2, 3]"));
+                knowing.partition("stale", 0).hasReplicas(2, 1, 3);
+            }
+        } finally {
+            nodes.start(2, 3);
+        }
+        cluster.within(Duration.ofSeconds(60)).hasBrokersOnline(1, 2, 3).isFullyInSync();
+    }
+
+    @Test
+    @Tag("full")
+    void aPausedNodeIsDownUntilItIsResumedOrStartedAgain(TestCluster nodes) throws Exception {
+        int leader = nodes.admin()
+                .describeMetadataQuorum()
+                .quorumInfo()
+                .get(30, TimeUnit.SECONDS)
+                .leaderId();
+        int follower = leader % 3 + 1;
+        Map<String, Object> controllers = Map.of(
+                "bootstrap.controllers",
+                nodes.node(leader).controllerEndpoint().orElseThrow().address());
+        try (Admin ofLeader = Admin.create(controllers)) {
+            // The shared client might wait for the paused node.
+            QuorumAssert quorum = new ClusterAssert(ofLeader, Map::of, nodes::stoppedOrPausedNodes).quorum();
+            quorum.hasVoterLagAtMost(1_000);
+            nodes.pause(follower);
+            assertThat(nodes.stoppedOrPausedNodes()).containsExactly(follower);
+            assertThat(Recovery.of(nodes).missing()).containsExactly("node " + follower + " is paused");
+            quorum.hasVoters(1, 2, 3).isLedBy(leader);
+            assertThatThrownBy(() -> quorum.within(SHORT).hasVoterLagAtMost(1_000))
+                    .hasMessageContaining("stopped or paused");
+        } finally {
+            nodes.resume(follower);
+        }
+        assertThat(nodes.stoppedOrPausedNodes()).isEmpty();
+
+        nodes.pause(follower);
+        nodes.kill(follower);
+        nodes.start(follower);
+        cluster.hasBrokersOnline(1, 2, 3).isFullyInSync();
+    }
+
+    @Test
+    void onlyRecordsAreLagInATransactionalTopic(TestCluster nodes, @KafkaTopic String orders) throws Exception {
+        TopicPartition partition = new TopicPartition(orders, 0);
+        GroupAssert patient = cluster.group(orders);
+        GroupAssert hasty = cluster.group(orders).within(SHORT);
+        Map<String, Object> config = new HashMap<>(nodes.clientConfig());
+        config.put("transactional.id", orders);
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            // The records get the offsets 0, 2 and 4, and each is followed by a marker.
+            for (int record = 0; record < 3; record++) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(orders, "committed")).get();
+                producer.commitTransaction();
+            }
+            commit(nodes, partition, 1);
+            patient.hasLagAtMost(2);
+            assertThatThrownBy(() -> hasty.hasLagAtMost(1)).hasMessageContaining("committed 1, end 6, lag 2");
+            commit(nodes, partition, 5);
+            patient.hasNoLag();
+            assertThatThrownBy(() -> impatient.group(orders).hasNoLag())
+                    .hasMessageContainingAll("committed 5, end 6, lag 1", "use assertThat(TestCluster)");
+
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(orders, "open, and then aborted"))
+                    .get();
+            assertThatThrownBy(hasty::hasNoLag).hasMessageContaining("committed 5, end 7, lag 1");
+            producer.abortTransaction();
+            patient.hasNoLag();
+        }
+
+        long unread = send(nodes, orders, "deleted before it was read").offset();
+        nodes.admin()
+                .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(unread + 1)))
+                .all()
+                .get(30, TimeUnit.SECONDS);
+        assertThatThrownBy(hasty::hasNoLag).hasMessageContaining("committed 5, end 9, lag 4");
+    }
+
+    /** The group is named after the topic. */
+    private static void commit(TestCluster nodes, TopicPartition partition, long offset) throws Exception {
+        nodes.admin()
+                .alterConsumerGroupOffsets(partition.topic(), Map.of(partition, new OffsetAndMetadata(offset)))
+                .all()
+                .get(60, TimeUnit.SECONDS);
     }
 
     @Test

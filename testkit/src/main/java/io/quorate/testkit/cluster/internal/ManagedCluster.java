@@ -6,6 +6,8 @@ import io.quorate.testkit.cluster.TestNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,18 @@ public abstract class ManagedCluster<N extends ManagedNode> implements TestClust
     public final void resume(int... nodeIds) {
         failIfClosed();
         nodes.some(nodeIds).forEach(ManagedNode::resume);
+    }
+
+    @Override
+    public final Set<Integer> stoppedOrPausedNodes() {
+        return nodes.all().stream()
+                .filter(node -> !node.isRunning() || node.isPaused())
+                .map(ManagedNode::nodeId)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    final boolean hasAdmin(Admin client) {
+        return client.equals(admin);
     }
 
     @Override

@@ -39,6 +39,8 @@ public abstract class ManagedNode implements TestNode {
 
     public abstract void resume();
 
+    public abstract boolean isPaused();
+
     /** Waits for the node to exit, and returns whether it did in time. */
     public abstract boolean awaitEnd(Duration timeout);
 

@@ -3,8 +3,10 @@ package io.quorate.testkit.cluster.internal;
 
 import io.quorate.testkit.cluster.TestCluster;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.admin.Admin;
 
 /** Tracks the open clusters of this JVM. A shutdown hook closes those that a test left open, also after Ctrl-C or SIGTERM. */
 public final class OpenClusters {
@@ -34,6 +36,18 @@ public final class OpenClusters {
     /** Counts a cluster as open, but leaves it alone at the end of the JVM. */
     public static void addWithoutClosing(TestCluster cluster) {
         add(cluster, () -> {});
+    }
+
+    /** Returns the open cluster whose shared admin client this is. */
+    public static Optional<TestCluster> ownerOf(Admin admin) {
+        return OPEN.keySet().stream()
+                .filter(TestCluster.class::isInstance)
+                .map(TestCluster.class::cast)
+                // A managed cluster that is still starting has no admin client, and throws if it is asked for one.
+                .filter(cluster -> cluster instanceof ManagedCluster<?> managed
+                        ? managed.hasAdmin(admin)
+                        : admin.equals(cluster.admin()))
+                .findFirst();
     }
 
     /** Returns the bootstrap addresses of all open clusters, separated by commas. It sends no request. */

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.testcontainers.containers.GenericContainer;
@@ -37,6 +38,10 @@ public final class AdoptedCluster extends ConnectedTestCluster {
         /** As for the other back ends, a paused node counts as running. */
         NodeState state() {
             return engine.isRunning(id) ? NodeState.RUNNING : NodeState.STOPPED;
+        }
+
+        boolean isStoppedOrPaused() {
+            return !engine.isRunning(id) || engine.isPaused(id);
         }
     }
 
@@ -126,6 +131,14 @@ public final class AdoptedCluster extends ConnectedTestCluster {
     @Override
     public synchronized void resume(int... nodeIds) {
         containersOf(nodeIds, "resume").forEach(container -> container.engine().resume(container.id()));
+    }
+
+    @Override
+    public Set<Integer> stoppedOrPausedNodes() {
+        return containers.entrySet().stream()
+                .filter(entry -> entry.getValue().isStoppedOrPaused())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Checks all ids before the caller changes any container. */

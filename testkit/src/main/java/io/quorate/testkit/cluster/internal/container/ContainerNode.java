@@ -155,6 +155,11 @@ public final class ContainerNode extends ManagedNode {
     }
 
     @Override
+    public boolean isPaused() {
+        return containerId().filter(engine::isPaused).isPresent();
+    }
+
+    @Override
     public boolean awaitEnd(Duration atMost) {
         return Await.until(Time.system(), atMost, () -> !isRunning());
     }

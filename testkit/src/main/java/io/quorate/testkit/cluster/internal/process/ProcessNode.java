@@ -119,8 +119,11 @@ public final class ProcessNode extends ManagedNode {
                         ports.directoryId()));
     }
 
-    private synchronized boolean isPaused() {
-        return paused != null;
+    @Override
+    public synchronized boolean isPaused() {
+        NodeProcess current = process;
+        // A node that was killed while it was paused has another process after its next start.
+        return paused != null && current != null && paused.pid() == current.pid();
     }
 
     @Override
