@@ -5,6 +5,12 @@ package io.quorate.health.group;
  * Whether a consumer group keeps up, judged by consecutive polls of the health monitor. The status needs no lag threshold, which would
  * differ for every group.
  *
+ * <p>The lag is compared from commit to commit, because it always grows in between. A group has caught up if a poll finds no lag, or if it
+ * commits everything that was written before its previous commit. Ten polls later, it is {@link #LAGGING} if none of the commits of the last
+ * ten polls has lowered the lag. It is also {@link #LAGGING} if all of them left more lag than any commit of ten earlier polls, and then stays
+ * so until the lag has clearly fallen. If input comes in bursts that are more than about ten polls apart, a group that works off a part of
+ * each can be {@link #OK} in between.
+ *
  * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. Once the monitor has seen a group
  * commit while the group had no members, it reports {@link #STOPPED} or {@link #STALLED} only if the next commit is overdue. The following
  * limits count only the polls at which the group has lag:
@@ -36,10 +42,10 @@ package io.quorate.health.group;
  * commit and a log end that both went back.
  */
 public enum GroupStatus {
-    /** The group has no lag, or its lag is decreasing. */
+    /** The group has recently caught up, or its lag is not growing and falls at some commits. */
     OK,
     /**
-     * The group is consuming, but its lag on some partition never decreased during the last ten polls, or it
+     * The group is consuming, but does not catch up on some partition, or it
      * {@linkplain GroupHealth#isLosingRecords() is losing records}.
      */
     LAGGING,
@@ -47,7 +53,10 @@ public enum GroupStatus {
     STALLED,
     /** The group has lag and no members. A group that commits without members has this status only if its next commit is overdue. */
     STOPPED,
-    /** The group's committed offset moved backwards, and the group has not caught up since. */
+    /**
+     * The group's committed offset moved backwards, and the group has neither caught up since, nor got back to its former lag. If it stops
+     * committing, it is {@link #STALLED} or {@link #STOPPED} instead.
+     */
     REWOUND,
     /** There is not enough data: too few polls so far, no committed offset, or a failed read. */
     UNKNOWN;

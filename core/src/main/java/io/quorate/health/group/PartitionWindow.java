@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.group;
 
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Derives a group's status in one partition from the last ten polls, which {@link GroupWindow} adds. The rules are those of Burrow, with
- * two differences:
+ * three differences:
  *
  * <ul>
  *   <li>A group that had read everything, or all but transaction markers, is not stalled while the log is idle. Nor is it stalled just
  *       after a write, because it has had no time to commit.
  *   <li>A stall lasts until the group commits again, even if the log becomes idle again.
+ *   <li>Whether the lag shrinks is judged from commit to commit, by {@link LagTrend}.
  * </ul>
  */
 final class PartitionWindow {
@@ -21,8 +25,14 @@ final class PartitionWindow {
     private final long[] lags = new long[WINDOW_POLLS];
     private EndHistory ends = new EndHistory();
     private int polls;
-    private boolean rewound;
+    private LagTrend trend = new LagTrend();
     private long lastEnd;
+
+    /** Null unless the commit went backwards and the group has not caught up since. */
+    private @Nullable Rewind rewind;
+
+    /** {@code formerLag} is the lag at the last commit before the rewind. A group that always runs behind gets no nearer than that. */
+    private record Rewind(long toOffset, long formerLag) {}
 
     /** The lag and the log end offset at the poll that first observed the current commit. */
     private long lagAtCommit;
@@ -63,8 +73,11 @@ final class PartitionWindow {
             pollsSinceWritten++;
         }
         push(commit, lag);
-        if (lag == 0 || (rewound && polls == WINDOW_POLLS)) {
-            rewound = false;
+        trend.add(commit, end);
+        // A final transaction marker may remain unread.
+        if (rewind != null
+                && (lag == 0 || trend.hasJustCaughtUp() || (advancedIn(1) && lag <= Math.max(1, rewind.formerLag())))) {
+            rewind = null;
         }
         hasReachedEnd |= lag == 0 && commit > 0;
         lastEnd = end;
@@ -99,10 +112,13 @@ final class PartitionWindow {
             return;
         }
         // If the log end went back too, the topic was recreated, which is not a rewind.
-        rewound = end >= lastEnd;
-        if (!rewound) {
+        if (end >= lastEnd) {
+            rewind = new Rewind(commit, rewind == null ? lagAtCommit : rewind.formerLag());
+        } else {
+            rewind = null;
             ends = new EndHistory();
         }
+        trend = new LagTrend();
         polls = 0;
     }
 
@@ -139,18 +155,22 @@ final class PartitionWindow {
      */
     PartitionVerdict verdict(int allowedPolls, boolean holdsRecords) {
         PartitionVerdict verdict = verdict(holdsRecords);
-        return verdict.status() == GroupStatus.STALLED && allowedPolls > 0 && pollsWaiting <= allowedPolls
-                ? new PartitionVerdict(GroupStatus.OK, "commits at intervals, and has a lag of " + lag())
-                : verdict;
+        if (verdict.status() == GroupStatus.STALLED && allowedPolls > 0 && pollsWaiting <= allowedPolls) {
+            verdict = trend.direction() == LagTrend.Direction.DOES_NOT_CATCH_UP
+                    ? lagging()
+                    : new PartitionVerdict(GroupStatus.OK, "commits at intervals, and has a lag of " + lag());
+        }
+        return rewind == null || verdict.status() == GroupStatus.STALLED
+                ? verdict
+                : new PartitionVerdict(
+                        GroupStatus.REWOUND,
+                        "was rewound to offset " + rewind.toOffset() + " and has a lag of " + lag());
     }
 
     private PartitionVerdict verdict(boolean holdsRecords) {
         long commit = commits[polls - 1];
-        if (rewound) {
-            return new PartitionVerdict(
-                    GroupStatus.REWOUND, "was rewound to offset " + commit + " and has a lag of " + lag());
-        }
-        if (hasCaughtUpOrReducedLag()) {
+        boolean advanced = commit > commits[0];
+        if (hadNoLag() || (advanced && trend.direction() == LagTrend.Direction.KEEPS_UP)) {
             return new PartitionVerdict(GroupStatus.OK, "is keeping up");
         }
         if (pollsSinceWritten >= WINDOW_POLLS - 1) {
@@ -163,10 +183,11 @@ final class PartitionWindow {
             return new PartitionVerdict(
                     GroupStatus.UNKNOWN, "has been observed for only " + polls + " of " + WINDOW_POLLS + " polls");
         }
-        if (commit > commits[0]) {
-            return new PartitionVerdict(
-                    GroupStatus.LAGGING,
-                    "is consuming, but its lag of " + lag() + " has not shrunk in " + WINDOW_POLLS + " polls");
+        if (advanced) {
+            return trend.direction() == LagTrend.Direction.UNKNOWN
+                    ? new PartitionVerdict(
+                            GroupStatus.UNKNOWN, "has a lag of " + lag() + ", and was seen to commit only once")
+                    : lagging();
         }
         // The commit has not changed in the whole window, and nothing was written for at least part of it.
         return lagAtCommit > MAX_MARKER_LAG || (holdsRecords && (lag() > 1 || hasReachedEnd))
@@ -177,13 +198,13 @@ final class PartitionWindow {
                 : new PartitionVerdict(GroupStatus.OK, "has a lag of only " + lag() + ", and traffic is low");
     }
 
-    private boolean hasCaughtUpOrReducedLag() {
-        for (int i = 0; i < polls; i++) {
-            boolean nearer = i > 0 && lags[i] < lags[i - 1] && commits[i] > commits[i - 1];
-            if (lags[i] == 0 || nearer) {
-                return true;
-            }
-        }
-        return false;
+    private PartitionVerdict lagging() {
+        return new PartitionVerdict(
+                GroupStatus.LAGGING,
+                "is consuming, but its lag of " + lag() + " has not shrunk over its recent commits");
+    }
+
+    private boolean hadNoLag() {
+        return Arrays.stream(lags, 0, polls).anyMatch(lag -> lag == 0);
     }
 }

@@ -145,11 +145,52 @@ class GroupWindowsTest {
     }
 
     @Test
-    void aRewindIsForgottenAfterAWindow() {
-        looks.look(100, 100);
-        GroupHealth health = after(10, look -> looks.look(20 + look, 100 + look));
+    void aRewindLastsHoweverLongTheGroupTakesToCatchUpWithABusyTopic() {
+        looks.look(10_000, 10_000);
+        for (int look = 0; look < 98; look++) {
+            GroupHealth health = looks.look(200L * look, 10_000 + 100L * look);
+            assertThat(health.status()).as("look %d", look).isEqualTo(GroupStatus.REWOUND);
+            assertThat(health.reason()).contains("rewound to offset 0 ");
+        }
+        assertThat(looks.look(19_750, 19_800).status()).isEqualTo(GroupStatus.OK);
+    }
 
-        assertThat(health.status()).isEqualTo(GroupStatus.LAGGING);
+    @Test
+    void aRewindEndsAtTheFormerLagOrBeforeAFinalMarker() {
+        looks.look(9_000, 10_000);
+        looks.look(5_000, 10_000);
+        looks.look(0, 10_000);
+        assertThat(looks.look(6_000, 10_000).status()).isEqualTo(GroupStatus.REWOUND);
+        assertThat(looks.look(9_000, 10_000).status()).isEqualTo(GroupStatus.OK);
+
+        looks.look(10_000, 10_000);
+        looks.look(0, 10_001);
+        assertThat(looks.look(10_000, 10_001).status()).isEqualTo(GroupStatus.OK);
+    }
+
+    @Test
+    void aRewindHidesNoStall() {
+        looks.look(1000, 1000);
+        assertThat(after(12, look -> looks.look(20, 1000)).status()).isEqualTo(GroupStatus.STALLED);
+        assertThat(looks.look(30, 1000).status()).isEqualTo(GroupStatus.REWOUND);
+    }
+
+    @Test
+    void oneCommitOnABusyTopicShowsNoTrend() {
+        after(6, look -> looks.look(0, 5000 + 100 * look));
+
+        assertThat(after(6, look -> looks.look(500, 5600 + 100 * look)).status())
+                .isEqualTo(GroupStatus.UNKNOWN);
+    }
+
+    @Test
+    void aJobWithoutMembersThatFallsBehindLagsBetweenItsCheckpointsToo() {
+        for (long look = 1; look < 200; look++) {
+            GroupHealth health = looks.lookAtEmpty(look / 20 * 1000, 100 * look);
+            if (look >= 100) {
+                assertThat(health.status()).as("look %d", look).isEqualTo(GroupStatus.LAGGING);
+            }
+        }
     }
 
     @Test
