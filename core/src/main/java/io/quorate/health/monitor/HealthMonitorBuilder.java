@@ -109,8 +109,9 @@ public final class HealthMonitorBuilder {
     /**
      * On a ZooKeeper cluster, reads the configs of the {@link #topics} when a topic or its ISR changes, instead of at the
      * {@link #configInterval}. Use it if many instances of an application each run a monitor: while ZooKeeper is down, each monitor that
-     * reads topic configs holds one of a broker's request handlers. A raised {@code min.insync.replicas} is then noticed only at the next
-     * such change. A topic below min ISR is read at every poll, so that a lowered value is noticed. This setting has no effect with KRaft
+     * reads topic configs holds one of a broker's request handlers. To notice a raised {@code min.insync.replicas}, it also reads them
+     * within an hour while a replica is out of sync, and otherwise within a day.
+     * A topic below min ISR is read at every poll, so that a lowered value is noticed. This setting has no effect with KRaft
      * 3.3 or newer, or without {@link #topics}. It is off by default.
      *
      * @return this builder
@@ -170,8 +171,9 @@ public final class HealthMonitorBuilder {
      * detect the new topics quickly, the monitor initially waits at most one second between polls. It switches to the normal poll interval
      * after 30 polls, or as soon as a poll finds a topic readiness other than {@code DOWN}.
      *
-     * <p>Such a monitor does not read the quorum, and without a quorum, brokers keep listing dead leaders as in sync. So with KRaft, each
-     * poll pings up to three leaders of these topics, in different racks if possible, and keeps to the same ones until leadership
+     * <p>Without a quorum, brokers keep listing dead leaders as in sync. So with KRaft, every sixth poll asks whether the quorum responds, and
+     * the topics' readiness is {@code UNKNOWN} once it has been silent for 18 s. That needs DESCRIBE on the cluster; after one denial, the
+     * monitor never asks again. Also, each poll pings up to three leaders of these topics, in different racks if possible, and keeps to the same ones until leadership
      * changes. Followers are not pinged, because an application works without reaching them. A ping needs no further ACL, but with
      * kafka-clients before 4.2 it may open a short connection.
      *

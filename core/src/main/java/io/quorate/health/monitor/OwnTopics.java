@@ -37,6 +37,7 @@ final class OwnTopics {
     private final ClusterSource source;
     private final Duration interval;
     private final TopicPermissions permissions;
+    private final QuorumWatch quorum;
     private final Set<String> everSeen = new HashSet<>();
     private int earlyPollsLeft = EARLY_POLLS;
 
@@ -45,6 +46,7 @@ final class OwnTopics {
         this.source = source;
         this.interval = interval;
         this.permissions = new TopicPermissions(topics);
+        this.quorum = new QuorumWatch(source, interval);
     }
 
     /**
@@ -76,7 +78,7 @@ final class OwnTopics {
      */
     TopicReadiness updateReadiness(HealthSnapshot snapshot) {
         TopicReadiness readiness = snapshot.state()
-                .map(this::readPermissionsAndJudge)
+                .map(state -> downgradeIfQuorumIsLost(readPermissionsAndJudge(state), state, snapshot.collectedIn()))
                 .orElseGet(() -> new TopicReadiness(
                         Status.DOWN,
                         "the cluster is unreachable: " + MonitorCycle.describeCauses(snapshot.health(), 1)));
@@ -100,6 +102,17 @@ final class OwnTopics {
                 .findFirst()
                 .map(silentBrokerGap -> new TopicReadiness(Status.UNKNOWN, silentBrokerGap.describe()))
                 .orElse(readiness);
+    }
+
+    private TopicReadiness downgradeIfQuorumIsLost(
+            TopicReadiness readiness, ClusterState state, Duration pollDuration) {
+        return readiness.status() == Status.UP
+                        && !topics.isEmpty()
+                        && quorum.askIfDueAndCheckIfLost(state.observedAt(), pollDuration)
+                ? new TopicReadiness(
+                        Status.UNKNOWN,
+                        "the controller quorum does not respond, so the topics' leaders and in-sync replicas may be outdated; check the controllers")
+                : readiness;
     }
 
     /** Judges the topics. One whose absence is expected makes the result {@code UNKNOWN}, and hides no failure of another. */

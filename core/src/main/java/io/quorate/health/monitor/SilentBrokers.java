@@ -24,7 +24,7 @@ final class SilentBrokers {
      * How long a broker must be silent before it is reported. This is the default {@code zookeeper.session.timeout.ms}, and twice KRaft's
      * default broker session. Within that time, a working cluster deals with a crash by itself.
      */
-    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(18);
+    static final Duration SESSION_TIMEOUT = Duration.ofSeconds(18);
 
     private final ClusterSource source;
     private final Duration interval;

@@ -155,6 +155,46 @@ class ApplicationMonitorIT {
         }
     }
 
+    @Test
+    void aLostQuorumIsNoticedWithDescribeOnTheClusterAndOthersAreDeniedOnlyOnce(@TempDir Path dir) throws Exception {
+        List<Process> applications = new ArrayList<>();
+        try (TestCluster cluster = TestCluster.builder()
+                        .node(NodeSpec.broker(1))
+                        .node(NodeSpec.controller(2))
+                        .security(Security.saslScram().withAuthorizer())
+                        .startTimeout(Duration.ofMinutes(3))
+                        .start();
+                Live live = new Live(cluster)) {
+            for (String topic : List.of("orders", "opaque")) {
+                live.topic(topic, List.of(List.of(1)), Map.of());
+                USERS.forEach(user -> grant(cluster, user, topic, AclOperation.ALL));
+            }
+            get(cluster.admin()
+                    .createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+                            new AccessControlEntry("User:old", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))))
+                    .all());
+            for (String user : USERS) {
+                applications.add(start(cluster, user, dir.resolve(user)));
+            }
+            awaitPolls(dir, 3 * QuorumWatch.POLLS_BETWEEN_QUESTIONS, "UP .*");
+            assertThat(denials(cluster))
+                    .filteredOn(line -> line.matches("(?i).*Describe_?Quorum.*"))
+                    .singleElement()
+                    .asString()
+                    .contains("User:current");
+
+            cluster.kill(2);
+            until(() -> polls(dir, "old").getLast(), line -> line.startsWith("UNKNOWN the controller quorum"));
+            cluster.start(2);
+            awaitInARow(dir, 1, "UP .*");
+            assertThat(polls(dir, "current")).noneMatch(line -> line.contains("quorum"));
+            cluster.kill(1, 2);
+        } finally {
+            applications.forEach(Process::destroyForcibly);
+        }
+    }
+
     /** A client drops a stopped broker from its list. Before 4.0, it is lost once the brokers that it still knows are down. */
     @Test
     void aRollOfTwoBrokersDoesNotEndReadiness(@TempDir Path dir) throws Exception {

@@ -38,6 +38,7 @@ final class FakeSource implements ClusterSource {
     boolean rejects;
     Set<Integer> dead = Set.of();
     boolean sparing;
+    QuorumWatch.Answer quorum = QuorumWatch.Answer.RESPONDS;
     UnaryOperator<ClusterState.Builder> fault = state -> state;
     boolean throttled;
     List<OngoingReassignment> moves = List.of();
@@ -128,6 +129,12 @@ final class FakeSource implements ClusterSource {
     @Override
     public Set<Integer> findUnresponsiveBrokers(ClusterState state, Set<Integer> asked, Duration limit) {
         return asked.stream().filter(dead::contains).collect(Collectors.toSet());
+    }
+
+    @Override
+    public QuorumWatch.Answer askQuorum(Duration limit) {
+        calls.add("quorum within " + limit);
+        return quorum;
     }
 
     @Override

@@ -89,13 +89,91 @@ class OwnTopicsTest {
         poll(UP, "min.insync.replicas is met");
         assertThat(configReads()).isEqualTo(2);
 
-        time.advance(Duration.ofDays(1));
+        time.advance(Duration.ofMinutes(25));
         poll(UP, "min.insync.replicas is met");
         source.fault = state -> state.topics(Observed.of(Map.of(), List.of(late(Gap.topicSubject("orders")))));
         poll(UNKNOWN, "could not be described");
         source.fault = state -> state;
         poll(UP, "min.insync.replicas is met");
         assertThat(configReads()).isEqualTo(2);
+    }
+
+    @Test
+    void sparingZooKeeperNoticesARaisedMinIsrWithinAnHourWhileAReplicaIsOutOfSync() {
+        source.sparing = true;
+        source.topics = List.of(topic("orders", partition(0, ALL, List.of(1, 2))));
+        poll(UP, "min.insync.replicas is met");
+        source.minIsr = 3;
+        time.advance(Duration.ofHours(1));
+        poll(DOWN, "below min.insync.replicas=3");
+    }
+
+    @Test
+    void sparingZooKeeperReadsOnceADayAndStaysReadyIfThatFails() {
+        source.sparing = true;
+        poll(UP, "all replicas are in sync");
+        time.advance(Duration.ofHours(11));
+        poll(UP, "all replicas are in sync");
+        assertThat(configReads()).isEqualTo(1);
+
+        source.fault = state -> state.topicConfigs(Observed.unavailable(late(Gap.topicConfigsSubject("orders"))));
+        time.advance(Duration.ofHours(13));
+        poll(UP, "all replicas are in sync");
+        poll(UP, "all replicas are in sync");
+        assertThat(monitor.latest()
+                        .orElseThrow()
+                        .state()
+                        .orElseThrow()
+                        .topicConfigs()
+                        .isComplete())
+                .isTrue();
+        assertThat(configReads()).isEqualTo(2);
+    }
+
+    @Test
+    void aQuorumThatStaysSilentMakesTheTopicsUnknownButAnElectionDoesNot() {
+        for (QuorumWatch.Answer third : List.of(QuorumWatch.Answer.RESPONDS, QuorumWatch.Answer.NOT_ASKED)) {
+            source.quorum = QuorumWatch.Answer.SILENT;
+            pollWhileUp(QuorumWatch.POLLS_BETWEEN_QUESTIONS + 1);
+            source.quorum = third;
+            pollWhileUp(1);
+        }
+        source.quorum = QuorumWatch.Answer.SILENT;
+        pollWhileUp(QuorumWatch.POLLS_BETWEEN_QUESTIONS + 1);
+        poll(UNKNOWN, "the controller quorum does not respond");
+        assertThat(monitor.readiness().ok()).as("the leaders still work").isTrue();
+
+        source.quorum = QuorumWatch.Answer.RESPONDS;
+        pollWhileUp(1);
+    }
+
+    @Test
+    void theQuorumIsSeldomAskedAndNeverAgainAfterADenial() {
+        pollWhileUp(2 * QuorumWatch.POLLS_BETWEEN_QUESTIONS);
+        source.quorum = QuorumWatch.Answer.REFUSED;
+        pollWhileUp(100);
+
+        assertThat(source.calls).filteredOn(call -> call.startsWith("quorum")).hasSize(3);
+    }
+
+    @Test
+    void aSlowPollLeavesLittleTimeForTheQuorum() {
+        QuorumWatch watch = new QuorumWatch(source, INTERVAL);
+        source.quorum = QuorumWatch.Answer.SILENT;
+        for (int poll = 0; poll < 20; poll++) {
+            assertThat(watch.askIfDueAndCheckIfLost(time.now(), INTERVAL)).isFalse();
+        }
+        assertThat(watch.askIfDueAndCheckIfLost(time.now(), Duration.ZERO)).isFalse();
+        assertThat(watch.askIfDueAndCheckIfLost(time.now().plusSeconds(20), INTERVAL))
+                .isTrue();
+
+        assertThat(source.calls).containsExactly("quorum within PT5S", "quorum within PT1S");
+    }
+
+    private void pollWhileUp(int polls) {
+        for (int poll = 0; poll < polls; poll++) {
+            poll(UP, "in sync");
+        }
     }
 
     @Test
