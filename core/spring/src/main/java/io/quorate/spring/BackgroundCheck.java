@@ -66,13 +66,14 @@ final class BackgroundCheck implements AutoCloseable {
     private boolean attempt() {
         SpringAdmin admin = check.cluster().admin();
         try (Connections connections = new Connections(properties.startup().timeout(), beans)) {
-            boolean unfinished = check.prepare(connections);
+            TopicCheck own = check.withoutBeansOverruledByOthers(connections);
+            boolean unfinished = own.prepare(connections);
             if (admin.autoCreates()) {
                 initialize(admin.admin());
             }
             if (unfinished) {
-                check.moveStoppedGroups(connections);
-                check.verify(connections);
+                own.moveStoppedGroups(connections);
+                own.verify(connections);
             }
             admin.release();
             problem = Optional.empty();

@@ -19,7 +19,8 @@ import org.springframework.util.ReflectionUtils;
  * Finds the client factory behind a bean. Many applications create their factory inside a {@code @Bean} method for a template or a
  * listener container factory, so that it is no bean itself.
  *
- * <p>The result may be a mock or a custom factory whose {@code getConfigurationProperties()} is empty or unsupported.
+ * <p>The result may be a mock or a custom factory whose {@code getConfigurationProperties()} is empty or unsupported. It is never a
+ * scoped proxy, and none is asked for its factory.
  */
 final class ClientFactories {
     /** Factories come first, so that one that is a bean is reported under its own name. */
@@ -36,36 +37,40 @@ final class ClientFactories {
 
     /** The bean itself, or the factory of a {@code KafkaTemplate}. */
     static Optional<ProducerFactory<?, ?>> producers(Object bean) {
-        if (bean instanceof ProducerFactory<?, ?> factory) {
-            return Optional.of(factory);
-        }
+        Object found = bean;
         try {
-            return bean instanceof KafkaOperations<?, ?> template && isReal(bean, "producerFactory")
-                    ? Optional.ofNullable(template.getProducerFactory())
-                    : Optional.empty();
+            if (bean instanceof KafkaOperations<?, ?> template && mayBeCalled(bean, "producerFactory")) {
+                found = template.getProducerFactory();
+            }
         } catch (UnsupportedOperationException _) {
             // A RoutingKafkaTemplate has a factory for each topic pattern, and lists none of them.
             return Optional.empty();
         }
+        return found instanceof ProducerFactory<?, ?> factory && !ApplicationBeans.isScopedProxy(factory)
+                ? Optional.of(factory)
+                : Optional.empty();
     }
 
     /** The bean itself, or the factory of a listener container factory or of a listener container. */
     static Optional<ConsumerFactory<?, ?>> consumers(Object bean) {
         Object found = bean;
         if (bean instanceof AbstractKafkaListenerContainerFactory<?, ?, ?> containers) {
-            found = isReal(bean, CONSUMER_FACTORY) ? containers.getConsumerFactory() : null;
+            found = mayBeCalled(bean, CONSUMER_FACTORY) ? containers.getConsumerFactory() : null;
         } else if (bean instanceof AbstractMessageListenerContainer<?, ?>) {
             // A container has no getter for it, only a protected field.
             found = field(bean, CONSUMER_FACTORY);
         }
-        return found instanceof ConsumerFactory<?, ?> factory ? Optional.of(factory) : Optional.empty();
+        return found instanceof ConsumerFactory<?, ?> factory && !ApplicationBeans.isScopedProxy(factory)
+                ? Optional.of(factory)
+                : Optional.empty();
     }
 
     /** A mock has empty fields, and a call of its getter would fail {@code verifyNoInteractions} in the application's tests. */
-    private static boolean isReal(Object bean, String field) {
-        return field(bean, field) != null
-                || Proxy.isProxyClass(bean.getClass())
-                || bean.getClass().getName().contains(ClassUtils.CGLIB_CLASS_SEPARATOR);
+    private static boolean mayBeCalled(Object bean, String field) {
+        return !ApplicationBeans.isScopedProxy(bean)
+                && (field(bean, field) != null
+                        || Proxy.isProxyClass(bean.getClass())
+                        || bean.getClass().getName().contains(ClassUtils.CGLIB_CLASS_SEPARATOR));
     }
 
     private static @Nullable Object field(Object bean, String name) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.annotation.Bean;
@@ -13,11 +13,12 @@ import org.springframework.context.annotation.Bean;
 final class ClientPresetsAutoConfiguration {
     @Bean
     static ClientPresetsPostProcessor quorateClientPresets(ObjectProvider<QuorateProperties> properties) {
-        return new ClientPresetsPostProcessor(() -> properties.getObject().clients());
+        return new ClientPresetsPostProcessor(() -> properties.getObject().clientsInEffect());
     }
 
     @Bean
-    ListenerOverrides quorateListenerOverrides(ClientPresetsPostProcessor presets, ListableBeanFactory beans) {
+    ListenerOverrides quorateListenerOverrides(
+            ClientPresetsPostProcessor presets, ConfigurableListableBeanFactory beans) {
         return new ListenerOverrides(presets, beans);
     }
 }

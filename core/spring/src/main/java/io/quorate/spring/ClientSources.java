@@ -201,7 +201,10 @@ final class ClientSources {
         List<ClientSource> clients = new ArrayList<>();
         for (Class<?> type : clientTypes()) {
             for (String name : beans.getBeanNamesForType(type, false, false)) {
-                bean(name, BOOT_FACTORY_BEANS.contains(name) || (allLazy && factories.contains(type)))
+                boolean create = allLazy
+                        ? factories.contains(type)
+                        : BOOT_FACTORY_BEANS.contains(name) && !ApplicationBeans.isOnDemand(beans, name);
+                bean(name, create)
                         .flatMap(bean -> source(name, bean))
                         .filter(client -> !client.settings().isEmpty())
                         .ifPresent(clients::add);
@@ -229,7 +232,7 @@ final class ClientSources {
     private Optional<Object> bean(String name, boolean create) {
         try {
             return beans.containsSingleton(name) || (create && !beans.isCurrentlyInCreation(name))
-                    ? Optional.of(beans.getBean(name))
+                    ? Optional.of(beans.getBean(name)).filter(bean -> !ApplicationBeans.isScopedProxy(bean))
                     : Optional.empty();
         } catch (BeansException e) {
             // The bean may depend on the one that is being created. If it is broken, Spring reports that when the

@@ -43,7 +43,7 @@ final class ClientsAtStart implements ApplicationListener<ContextRefreshedEvent>
     @Override
     @SuppressWarnings("ReferenceEquality") // a context also gets the events of its children
     public void onApplicationEvent(ContextRefreshedEvent event) {
-        if (event.getApplicationContext() != context) {
+        if (event.getApplicationContext() != context || !settings.audit()) {
             return;
         }
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -57,11 +57,7 @@ final class ClientsAtStart implements ApplicationListener<ContextRefreshedEvent>
     private Map<String, Object> existingFactoryHolders() {
         Map<String, Object> found = new LinkedHashMap<>();
         for (Class<?> type : ClientFactories.HOLDERS) {
-            for (String name : context.getBeanNamesForType(type, false, false)) {
-                if (context.getBeanFactory().containsSingleton(name)) {
-                    found.put(name, context.getBean(name));
-                }
-            }
+            found.putAll(ApplicationBeans.existing(context.getBeanFactory(), type));
         }
         return found;
     }

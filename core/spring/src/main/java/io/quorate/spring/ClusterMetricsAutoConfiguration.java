@@ -30,8 +30,9 @@ final class ClusterMetricsAutoConfiguration {
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     @Nullable
-    ClusterMetrics quorateClusterMetrics(ObjectProvider<HealthMonitor> monitors) {
-        HealthMonitor monitor = monitors.getIfAvailable();
+    ClusterMetrics quorateClusterMetrics(ObjectProvider<HealthMonitor> monitors, QuorateProperties properties) {
+        HealthMonitor monitor =
+                properties.monitors() && properties.health().metrics() ? monitors.getIfAvailable() : null;
         return monitor == null ? null : ClusterMetrics.builder(monitor).build();
     }
 }

@@ -4,6 +4,8 @@ package io.quorate.spring;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.kafka.core.KafkaAdmin;
 
@@ -28,6 +31,8 @@ final class ClusterTopics {
     private final Map<String, NewTopic> beans = new TreeMap<>();
     private final List<String> unchecked = new ArrayList<>();
     private final TopicPolicies policies;
+    private final List<NewTopic> found;
+    private final List<ClusterTopics> others = new ArrayList<>();
 
     ClusterTopics(
             SpringAdmin admin,
@@ -37,6 +42,7 @@ final class ClusterTopics {
             ClientSources sources) {
         this.sources = sources;
         this.admin = admin;
+        this.found = found;
         this.fromProperties = fromProperties;
         this.propertyTopics = fromProperties.topics();
         this.namedByVariables = namedByVariables;
@@ -81,7 +87,10 @@ final class ClusterTopics {
             unchecked.add("Several NewTopic beans declare topic " + name + " differently.");
             return Optional.empty();
         }
-        NewTopic bean = userBeans.isEmpty() ? same.getFirst() : userBeans.getFirst();
+        // Several listeners may have a retry bean for one topic, and the largest is the one that could add partitions.
+        NewTopic bean = userBeans.isEmpty()
+                ? Collections.max(same, Comparator.comparingInt(NewTopic::numPartitions))
+                : userBeans.getFirst();
         try {
             TopicPolicy policy = NewTopicBeans.policy(bean);
             // A topic that the properties name is merged only with that entry, which overrides the bean. Any other
@@ -117,7 +126,10 @@ final class ClusterTopics {
                 .ifPresent(name -> {
                     throw Refusals.unknownAdmin(name, names);
                 });
-        KafkaAdmin primary = context.getBeanProvider(KafkaAdmin.class).getIfUnique();
+        KafkaAdmin primary = isPrimaryOnDemand(context.getBeanFactory())
+                        && DeclaredTopics.isEmpty(declared.of(Set.of(DeclaredTopics.PRIMARY)))
+                ? null
+                : context.getBeanProvider(KafkaAdmin.class).getIfUnique();
         if (primary == null && !DeclaredTopics.isEmpty(declared.of(Set.of(DeclaredTopics.PRIMARY)))) {
             throw Refusals.noAdmin(names);
         }
@@ -128,9 +140,8 @@ final class ClusterTopics {
             admins.add(new SpringAdmin(DeclaredTopics.PRIMARY, primary));
         }
         for (String name : names) {
-            // Do not create a lazy KafkaAdmin that does not exist yet and that no topic names.
-            boolean unused = !context.getBeanFactory().containsSingleton(name)
-                    && context.getBeanFactory().getMergedBeanDefinition(name).isLazyInit()
+            // Do not create a lazy or scoped KafkaAdmin that no topic names.
+            boolean unused = ApplicationBeans.isOnDemand(context.getBeanFactory(), name)
                     && !declared.adminNames().contains(name);
             if (!unused && context.getBean(name) instanceof KafkaAdmin admin) {
                 if (admin == primary) {
@@ -149,6 +160,9 @@ final class ClusterTopics {
                     .toList();
             clusters.add(new ClusterTopics(admin, policies, declared.entries().namedByVariables(), own, sources));
         }
+        for (ClusterTopics cluster : clusters) {
+            clusters.stream().filter(other -> other != cluster).forEach(cluster.others::add);
+        }
         // Such a variable belongs to no cluster, so it is reported once, with the first one.
         declared.entries()
                 .ineffective()
@@ -157,6 +171,17 @@ final class ClusterTopics {
                         .forEach(cluster -> cluster.unchecked.add("The environment variable " + variable
                                 + " matches no declared topic and property, and has no effect.")));
         return clusters;
+    }
+
+    /** Whether asking for the primary or only {@code KafkaAdmin} would create one that the application may not need, or return a scoped proxy. */
+    private static boolean isPrimaryOnDemand(ConfigurableListableBeanFactory beans) {
+        List<String> all = List.of(beans.getBeanNamesForType(KafkaAdmin.class, true, false));
+        List<String> onDemand = all.stream()
+                .filter(name -> ApplicationBeans.isOnDemand(beans, name))
+                .toList();
+        return onDemand.stream()
+                .anyMatch(name -> onDemand.equals(all)
+                        || beans.getMergedBeanDefinition(name).isPrimary());
     }
 
     /**
@@ -174,6 +199,28 @@ final class ClusterTopics {
 
     SpringAdmin admin() {
         return admin;
+    }
+
+    /** The topics of the application's other {@code KafkaAdmin} beans, which may be of the same cluster. */
+    List<ClusterTopics> others() {
+        return others;
+    }
+
+    boolean sharesAddressWith(ClusterTopics other) {
+        return sources.own(admin.admin()).sharesAddressWith(sources.own(other.admin.admin()));
+    }
+
+    /** Whether the properties name or match the topic of a bean that the other {@code KafkaAdmin} may create. */
+    boolean declaresBeanOf(ClusterTopics other) {
+        return other.found.stream()
+                .anyMatch(bean -> fromProperties.policies().stream().anyMatch(policy -> policy.appliesTo(bean.name())));
+    }
+
+    /** Returns the topics without the beans that the declarations of other {@code KafkaAdmin} beans have overruled by now. */
+    ClusterTopics reread() {
+        ClusterTopics again = new ClusterTopics(admin, fromProperties, namedByVariables, found, sources);
+        again.others.addAll(others);
+        return again;
     }
 
     /**

@@ -81,19 +81,25 @@ final class Connections implements AutoCloseable {
     /**
      * Runs a check on one cluster.
      *
+     * @param hostWait how long to wait for a bootstrap host name to resolve
+     * @param limit the time that this check gets at most, even if more is left of the timeout
      * @throws UnreachableException if the cluster could not be read, or the check failed only for lack of a response
      */
     StartUpResult check(
-            ClientSource source, Duration hostWait, BiFunction<TopicReconciler, Duration, StartUpResult> check) {
+            ClientSource source,
+            Duration hostWait,
+            Duration limit,
+            BiFunction<TopicReconciler, Duration, StartUpResult> check) {
         StartUpResult result;
         try {
             awaitHost(source.settings(), hostWait);
-            result = call(source.settings(), check);
+            result = call(
+                    source.settings(), (topics, left) -> check.apply(topics, Collections.min(List.of(left, limit))));
         } catch (ClusterObservationException e) {
             String cause = e.gap().withDiagnosis(Optional.empty()).cause(); // the refusal has the whole diagnosis
             throw new UnreachableException(
                     e.gap().category() == Gap.Category.UNREACHABLE && !AdminErrors.isDefinite(e)
-                            ? timedOut(cause)
+                            ? timedOut(limit, cause)
                             : cause,
                     e);
         } catch (KafkaException e) {
@@ -111,7 +117,7 @@ final class Connections implements AutoCloseable {
                         .allMatch(step -> step.outcome() == StepResult.Outcome.UNREACHABLE
                                 || step.outcome() == StepResult.Outcome.NOT_USABLE_YET)
                 && result.violations().stream().allMatch(drift -> isUnanswered(drift, failed))) {
-            throw new UnreachableException(timedOut(result.describe()), null);
+            throw new UnreachableException(timedOut(limit, result.describe()), null);
         }
         return result;
     }
@@ -149,8 +155,9 @@ final class Connections implements AutoCloseable {
         return drift instanceof TopicDrift.NotReadable unread && unread.gap().category() == Gap.Category.UNREACHABLE;
     }
 
-    private String timedOut(String cause) {
-        return "no response within the timeout of " + timeout.toMillis() + " ms; " + cause;
+    private String timedOut(Duration limit, String cause) {
+        return "no response within the timeout of "
+                + Collections.min(List.of(timeout, limit)).toMillis() + " ms; " + cause;
     }
 
     private synchronized Duration spend(long nanos) {
@@ -191,7 +198,7 @@ final class Connections implements AutoCloseable {
         return configs;
     }
 
-    /** Does not wait for requests that the check has given up. */
+    /** Does not wait for requests that the check has given up. A later call connects anew. */
     @Override
     public synchronized void close() {
         clients.values().forEach(admin -> admin.close(Duration.ofMillis(1)));

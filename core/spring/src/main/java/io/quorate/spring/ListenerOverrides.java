@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
-import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 
@@ -12,17 +12,17 @@ import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
  */
 final class ListenerOverrides implements SmartLifecycle {
     private final ClientPresetsPostProcessor presets;
-    private final ListableBeanFactory beans;
+    private final ConfigurableListableBeanFactory beans;
     private volatile boolean running;
 
-    ListenerOverrides(ClientPresetsPostProcessor presets, ListableBeanFactory beans) {
+    ListenerOverrides(ClientPresetsPostProcessor presets, ConfigurableListableBeanFactory beans) {
         this.presets = presets;
         this.beans = beans;
     }
 
     @Override
     public void start() {
-        beans.getBeansOfType(KafkaListenerEndpointRegistry.class, false, false).values().stream()
+        ApplicationBeans.existing(beans, KafkaListenerEndpointRegistry.class).values().stream()
                 .flatMap(registry -> registry.getListenerContainers().stream())
                 .forEach(container -> presets.consumers(container, "listener " + container.getListenerId()));
         running = true;

@@ -7,6 +7,7 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
@@ -63,22 +64,42 @@ final class MonitorAutoConfiguration {
         @ConditionalOnMissingBean
         @Nullable
         HealthMonitor quorateHealthMonitor(
-                KafkaAdmin kafka, QuorateProperties properties, ConfigurableApplicationContext context) {
+                ObjectProvider<KafkaAdmin> kafka,
+                QuorateProperties properties,
+                ConfigurableApplicationContext context) {
             return TopicMonitors.withClassLoaderOf(context, () -> start(kafka, properties, context))
                     .orElse(null);
         }
 
-        /** Invalid settings do not stop an application that has declared nothing to Quorate. */
+        /** Invalid settings do not stop an application that has declared nothing to Quorate, nor a {@link TrainingRun}. */
         private static Optional<HealthMonitor> start(
-                KafkaAdmin kafka, QuorateProperties properties, ConfigurableApplicationContext context) {
-            Optional<ClusterTopics> cluster = primary(properties, context);
+                ObjectProvider<KafkaAdmin> kafka,
+                QuorateProperties properties,
+                ConfigurableApplicationContext context) {
+            if (!properties.monitors()) {
+                return Optional.empty();
+            }
+            Optional<ClusterTopics> cluster;
+            try {
+                cluster = ClusterTopics.of(properties, context).stream()
+                        .filter(one -> one.admin().name().equals(DeclaredTopics.PRIMARY))
+                        .findFirst();
+                if (cluster.isEmpty()) {
+                    // The KafkaAdmin is made on demand, and nothing is declared for it.
+                    return Optional.empty();
+                }
+            } catch (StartRefusedException _) {
+                // The start-up check reports the invalid declaration. If that check is off, the health endpoint does.
+                cluster = Optional.empty();
+            }
             ClientSources sources = context.getBean(ClientSources.class);
-            ClientSource source = cluster.map(ClusterTopics::connection).orElseGet(() -> sources.choose(kafka));
+            ClientSource source =
+                    cluster.map(ClusterTopics::connection).orElseGet(() -> sources.choose(kafka.getObject()));
             try {
                 return Optional.of(
                         TopicMonitors.start(source, cluster, properties.health().interval()));
             } catch (KafkaException | IllegalArgumentException e) {
-                if (cluster.map(ClusterTopics::hasProperties).orElse(true)) {
+                if (cluster.map(ClusterTopics::hasProperties).orElse(true) && !TrainingRun.isActive()) {
                     throw e;
                 }
                 String reason = String.valueOf(e.getMessage());
@@ -86,16 +107,6 @@ final class MonitorAutoConfiguration {
                         "The Kafka cluster is not monitored. {}\n{}",
                         reason,
                         sources.origins(source).describe(reason));
-                return Optional.empty();
-            }
-        }
-
-        private static Optional<ClusterTopics> primary(
-                QuorateProperties properties, ConfigurableApplicationContext context) {
-            try {
-                return Optional.of(ClusterTopics.of(properties, context).getFirst());
-            } catch (StartRefusedException _) {
-                // The start-up check reports the invalid declaration. If that check is off, the health endpoint does.
                 return Optional.empty();
             }
         }

@@ -21,7 +21,8 @@ import org.springframework.kafka.support.TopicForRetryable;
  * topic is a warning. A bean without partitions or with replica assignments is created by {@code KafkaAdmin}, and then
  * checked. Beans that contradict each other or whose min ISR leaves no spare replica, and a {@code KafkaAdmin} that is
  * a proxy or overrides how it connects, are left to {@code KafkaAdmin} with a warning. If its {@code operation-timeout}
- * is longer than the check's timeout, it first waits that long for a cluster that does not respond.
+ * is longer than the check's timeout, it first waits that long for a cluster that does not respond. If it is shorter, the
+ * check waits no longer than that for the first response.
  */
 final class NewTopicBeans {
     private NewTopicBeans() {}
@@ -46,7 +47,7 @@ final class NewTopicBeans {
             }
             try {
                 Object bean = beans.getBean(name);
-                if (type.isInstance(bean)) {
+                if (type.isInstance(bean) && !ApplicationBeans.isScopedProxy(bean)) {
                     found.add(type.cast(bean));
                 }
             } catch (BeanCreationException e) {

@@ -2,7 +2,6 @@
 package io.quorate.spring;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.Topic;
 import io.quorate.topic.PartitionRange;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicDrift;
@@ -24,18 +23,18 @@ import org.apache.kafka.clients.admin.NewTopic;
 final class OverruledBeans {
     private final ClusterTopics cluster;
     private final Map<String, TopicPolicy> policies;
-    private final Map<String, Integer> partitionCounts = new HashMap<>();
+    private final ClusterState state;
+    private final Set<String> mustNotGrow;
     private final Map<String, Risk> risksOfGrowth = new HashMap<>();
 
-    OverruledBeans(ClusterTopics cluster, StartUpResult found) {
+    /** @param mustNotGrow topics to which no bean may add partitions, although their policies do not say so */
+    OverruledBeans(ClusterTopics cluster, StartUpResult found, Set<String> mustNotGrow) {
         this.cluster = cluster;
-        Set<String> declared = cluster.declaredTopics();
+        this.mustNotGrow = mustNotGrow;
         this.policies = cluster.policies().policies().stream()
-                .filter(policy -> policy.topic().filter(declared::contains).isPresent())
+                .filter(policy -> policy.topic().isPresent())
                 .collect(Collectors.toMap(TopicPolicy::subject, policy -> policy));
-        ClusterState state = found.details().after().state();
-        declared.forEach(topic ->
-                state.topic(topic).map(Topic::partitionCount).ifPresent(count -> partitionCounts.put(topic, count)));
+        this.state = found.details().after().state();
         for (TopicDrift drift : found.details().after().violations()) {
             if (drift instanceof TopicDrift.TooFewPartitions) {
                 risksOfGrowth.put(drift.topic(), drift.risk());
@@ -46,11 +45,15 @@ final class OverruledBeans {
     /** Whether the bean contradicts its topic's policy, or would add partitions that the policy does not allow. */
     boolean contains(NewTopic bean) {
         TopicPolicy policy = policies.get(bean.name());
-        // A bean overrides the patterns that match it, so only an entry of the properties can contradict it.
-        return policy != null
-                && (addsForbiddenPartitions(bean, policy)
-                        || (cluster.isInProperties(bean.name())
-                                && (contradictsLayout(bean, policy) || contradictsConfigs(bean, policy))));
+        if (policy == null) {
+            // The check has not adopted the bean, or it is that of another KafkaAdmin.
+            return addsPartitions(bean) && dependsOnPartitionCount(bean.name());
+        }
+        // A bean overrides the patterns that match it, so only an entry of the properties can contradict it. A retry
+        // bean overrides nothing.
+        return addsForbiddenPartitions(bean, policy)
+                || ((cluster.isInProperties(bean.name()) || NewTopicBeans.isForRetries(bean))
+                        && (contradictsLayout(bean, policy) || contradictsConfigs(bean, policy)));
     }
 
     /**
@@ -63,7 +66,9 @@ final class OverruledBeans {
             return Optional.empty();
         }
         if (drifts.stream().anyMatch(TopicDrift.Missing.class::isInstance)) {
-            return cluster.isInProperties(bean.name()) ? Optional.of(creation(bean, policy)) : Optional.empty();
+            return cluster.isInProperties(bean.name()) || contains(bean)
+                    ? Optional.of(creation(bean, policy))
+                    : Optional.empty();
         }
         Optional<Integer> partitions = Optional.empty();
         Map<String, String> configs = new HashMap<>();
@@ -101,17 +106,35 @@ final class OverruledBeans {
                 .or(() -> policy.partitions().map(PartitionRange::minimum));
     }
 
+    boolean addsPartitions(NewTopic bean) {
+        return state.topic(bean.name())
+                .filter(topic -> topic.partitionCount() < bean.numPartitions())
+                .isPresent();
+    }
+
     private boolean addsForbiddenPartitions(NewTopic bean, TopicPolicy policy) {
-        if (bean.numPartitions() <= partitionCounts.getOrDefault(bean.name(), Integer.MAX_VALUE)) {
+        if (!addsPartitions(bean)) {
             return false;
+        }
+        if (mustNotGrow.contains(bean.name())) {
+            return true;
         }
         Risk risk = risksOfGrowth.get(bean.name());
         // Without a drift, the topic has as many partitions as its policy asks for, or the policy names no count.
         return risk != null
                 ? risk != Risk.ORDERING
-                : policy.partitions().isPresent()
-                        || policy.isKeyed()
-                        || !policy.coPartitionedWith().isEmpty();
+                : (policy.partitions().isPresent() && !NewTopicBeans.isForRetries(bean))
+                        || dependsOnPartitionCount(bean.name());
+    }
+
+    /** Whether a policy declares the topic as keyed or co-partitioned. One that names the topic overrides the patterns. */
+    private boolean dependsOnPartitionCount(String topic) {
+        return cluster.policies().policies().stream()
+                .anyMatch(policy -> policy.coPartitionedWith().contains(topic)
+                        || (policy.appliesTo(topic)
+                                && policy.topic().isPresent() == policies.containsKey(topic)
+                                && (policy.isKeyed()
+                                        || !policy.coPartitionedWith().isEmpty())));
     }
 
     private static boolean contradictsLayout(NewTopic bean, TopicPolicy policy) {

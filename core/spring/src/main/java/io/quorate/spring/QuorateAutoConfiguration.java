@@ -79,7 +79,7 @@ public final class QuorateAutoConfiguration {
     static final class Clients {
         @Bean
         ClientsAtStart quorateClients(QuorateProperties properties, ConfigurableApplicationContext context) {
-            return new ClientsAtStart(properties.clients(), context);
+            return new ClientsAtStart(properties.clientsInEffect(), context);
         }
     }
 }

@@ -39,6 +39,19 @@ record QuorateProperties(
         @DefaultValue Clients clients,
         @DefaultValue Health health) {
 
+    /** Spring AOT decides the conditions of beans when the application is built, so the beans read the off switches once more. */
+    boolean checksAtStart() {
+        return enabled && startup.enabled();
+    }
+
+    boolean monitors() {
+        return enabled && health.enabled();
+    }
+
+    Clients clientsInEffect() {
+        return enabled ? clients : new Clients(null, null, false);
+    }
+
     /** What to do about topics that are not as declared. */
     enum OnDrift {
         /** Fail if a topic provides less than declared, and warn if it provides more. */
@@ -79,7 +92,12 @@ record QuorateProperties(
             @DefaultValue("fail") OnUnreachable onUnreachable,
             @DefaultValue("true") boolean inspect,
             @DefaultValue("true") boolean newTopics,
-            @DefaultValue Map<String, Set<Risk>> consents) {}
+            @DefaultValue Map<String, Set<Risk>> consents) {
+
+        boolean startsWithoutCluster() {
+            return onUnreachable == OnUnreachable.BACKGROUND || TrainingRun.isActive();
+        }
+    }
 
     /**
      * The properties below {@code quorate.clients}.

@@ -2,9 +2,12 @@
 package io.quorate.spring;
 
 import java.lang.reflect.Field;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.springframework.kafka.core.KafkaAdmin;
@@ -12,12 +15,19 @@ import org.springframework.util.ReflectionUtils;
 
 /** A {@code KafkaAdmin} bean and its settings. Most have no getter, so they are read from its fields. */
 record SpringAdmin(String name, KafkaAdmin admin) {
-    /** Keeps {@code KafkaAdmin} from topics that are already checked or that must not be created yet, and from {@link OverruledBeans}. */
-    private record Filter(Predicate<NewTopic> own, Predicate<String> withheld, Predicate<NewTopic> overruled)
+    /**
+     * Keeps {@code KafkaAdmin} from topics that are already checked or that must not be created yet, and from {@link OverruledBeans}.
+     *
+     * @param overruled by the name of the {@code KafkaAdmin} whose declarations overrule the beans
+     */
+    private record Filter(
+            Predicate<NewTopic> own, Predicate<String> withheld, Map<String, Predicate<NewTopic>> overruled)
             implements Predicate<NewTopic> {
         @Override
         public boolean test(NewTopic topic) {
-            return !withheld.test(topic.name()) && !overruled.test(topic) && own.test(topic);
+            return !withheld.test(topic.name())
+                    && overruled.values().stream().noneMatch(beans -> beans.test(topic))
+                    && own.test(topic);
         }
     }
 
@@ -29,9 +39,14 @@ record SpringAdmin(String name, KafkaAdmin admin) {
                         .anyMatch(method -> method != null && method.getDeclaringClass() != KafkaAdmin.class);
     }
 
-    /** The beans that it would create. */
+    /** The beans that it would create, without those that the declarations of another {@code KafkaAdmin} overrule. */
     List<NewTopic> select(List<NewTopic> beans) {
-        return beans.stream().filter(ownFilter().orElse(topic -> true)).toList();
+        Map<String, Predicate<NewTopic>> ofOthers = new HashMap<>(overruled());
+        ofOthers.remove(name);
+        return beans.stream()
+                .filter(ownFilter().orElse(topic -> true))
+                .filter(bean -> ofOthers.values().stream().noneMatch(overruled -> overruled.test(bean)))
+                .toList();
     }
 
     boolean autoCreates() {
@@ -48,12 +63,34 @@ record SpringAdmin(String name, KafkaAdmin admin) {
 
     /** Keeps the {@code KafkaAdmin} from creating or modifying these topics. Each call replaces the previous selection. */
     void withhold(Predicate<String> topics) {
-        filter().ifPresent(old -> admin.setCreateOrModifyTopic(new Filter(old.own(), topics, old.overruled())));
+        changeFilter(old -> new Filter(old.own(), topics, old.overruled()));
     }
 
-    /** Keeps these beans from the {@code KafkaAdmin}, even after {@link #release}. Each call replaces the previous selection. */
-    void overrule(Predicate<NewTopic> beans) {
-        filter().ifPresent(old -> admin.setCreateOrModifyTopic(new Filter(old.own(), old.withheld(), beans)));
+    /**
+     * Keeps these beans from the {@code KafkaAdmin}, even after {@link #release}. Each call replaces the previous selection of {@code declaring},
+     * which is this admin or another one of its cluster.
+     */
+    void overrule(SpringAdmin declaring, Predicate<NewTopic> beans) {
+        changeFilter(old -> {
+            Map<String, Predicate<NewTopic>> overruled = new HashMap<>(old.overruled());
+            overruled.put(declaring.name(), beans);
+            return new Filter(old.own(), old.withheld(), Map.copyOf(overruled));
+        });
+    }
+
+    boolean isOverruledBy(SpringAdmin declaring) {
+        return overruled().containsKey(declaring.name());
+    }
+
+    private Map<String, Predicate<NewTopic>> overruled() {
+        return filter().map(Filter::overruled).orElse(Map.of());
+    }
+
+    private void changeFilter(UnaryOperator<Filter> change) {
+        // The background checks of two admins may change the same filter.
+        synchronized (SpringAdmin.class) {
+            filter().map(change).ifPresent(admin::setCreateOrModifyTopic);
+        }
     }
 
     /** Withholds no topic any more, so that a later {@code initialize()} gets every bean that is not overruled. */
@@ -70,7 +107,7 @@ record SpringAdmin(String name, KafkaAdmin admin) {
         return field(KafkaAdmin.class, "createOrModifyTopic", admin)
                 .map(filter -> filter instanceof Filter ours
                         ? ours
-                        : new Filter((Predicate<NewTopic>) filter, topic -> false, bean -> false));
+                        : new Filter((Predicate<NewTopic>) filter, topic -> false, Map.of()));
     }
 
     private boolean isSet(String flag) {

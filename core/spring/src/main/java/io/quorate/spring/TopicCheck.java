@@ -5,11 +5,12 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.poll.Poller;
 import io.quorate.internal.position.AddedPartitions;
 import io.quorate.internal.text.NearestName;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.spring.QuorateProperties.OnDrift;
-import io.quorate.spring.QuorateProperties.OnUnreachable;
+import io.quorate.time.Time;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
@@ -28,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
@@ -45,8 +47,14 @@ import org.slf4j.LoggerFactory;
 final class TopicCheck {
     private static final Logger LOGGER = LoggerFactory.getLogger(TopicsAtStart.class);
 
-    /** With {@code autoCreate} off, plain Spring does not wait for the cluster at all. */
-    private static final Duration TIMEOUT_WITHOUT_AUTO_CREATE = Duration.ofSeconds(2);
+    /** With {@code autoCreate} off, plain Spring does not wait for the cluster at all, and a {@link TrainingRun} usually has none. */
+    private static final Duration BRIEF_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The default of both {@code quorate.startup.timeout} and {@code KafkaAdmin}'s operation timeout. */
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+    /** How long a broker may take to learn of a change that the controller has confirmed. */
+    private static final Duration LONGEST_LAG = Duration.ofSeconds(10);
 
     private final ClusterTopics cluster;
     private final QuorateProperties.StartUp settings;
@@ -79,7 +87,7 @@ final class TopicCheck {
      */
     boolean leavesUnreachableClusterToSpring() {
         return hasOnlyBeans()
-                && settings.onUnreachable() != OnUnreachable.BACKGROUND
+                && !settings.startsWithoutCluster()
                 && admin.autoCreates()
                 && Duration.ofSeconds(admin.admin().getOperationTimeout()).compareTo(settings.timeout()) > 0;
     }
@@ -89,7 +97,7 @@ final class TopicCheck {
      * a cluster too, unless {@code KafkaAdmin} is set to fail fast.
      */
     boolean mayContinueInBackground() {
-        return settings.onUnreachable() == OnUnreachable.BACKGROUND
+        return settings.startsWithoutCluster()
                 || leavesUnreachableClusterToSpring()
                 || (hasOnlyBeans() && !(admin.autoCreates() && admin.failsFast()));
     }
@@ -99,23 +107,100 @@ final class TopicCheck {
     }
 
     /**
+     * Gives up on a cluster that does not respond as soon as {@code KafkaAdmin} would, if there are only {@code NewTopic} beans, unless the
+     * check's timeout was raised to wait for the cluster. Like the operation timeout, this limits one response, and not the whole check.
+     */
+    void requireFirstResponse(Connections connections) {
+        if (TrainingRun.isActive()) {
+            var _ = clusterId(connections, BRIEF_TIMEOUT);
+        } else if (hasOnlyBeans() && admin.autoCreates() && settings.timeout().compareTo(DEFAULT_TIMEOUT) <= 0) {
+            // Spring Boot rounds a timeout of less than a second down to zero.
+            Duration operationTimeout =
+                    Duration.ofSeconds(Math.max(1, admin.admin().getOperationTimeout()));
+            if (operationTimeout.compareTo(settings.timeout()) < 0) {
+                var _ = clusterId(connections, operationTimeout);
+            }
+        }
+    }
+
+    private String clusterId(Connections connections, Duration limit) {
+        return connections
+                .check(
+                        connection,
+                        limit,
+                        limit,
+                        (topics, timeout) ->
+                                topics.ensure(TopicPolicies.builder().build(), Mode.VALIDATE, timeout))
+                .details()
+                .after()
+                .state()
+                .clusterId();
+    }
+
+    /**
+     * Returns the check without the beans that are overruled by what is declared for another {@code KafkaAdmin} of the same cluster. {@link
+     * #prepare} has told the admins that share an address. Those with another address, or whose check comes first, are compared by cluster id.
+     */
+    TopicCheck withoutBeansOverruledByOthers(Connections connections) {
+        for (ClusterTopics other : cluster.others()) {
+            if (!other.declaresBeanOf(cluster) || admin.isOverruledBy(other.admin())) {
+                continue;
+            }
+            String id = clusterId(connections, settings.timeout());
+            try {
+                // Nothing is changed, so there is no need to confirm a drift by reading again.
+                StartUpResult found = new TopicCheck(other, settings)
+                        .ensure(connections, other.policies().forOwnTopics().failingIfUnsafe(), Mode.VALIDATE);
+                boolean sameCluster =
+                        found.details().after().state().clusterId().equals(id);
+                admin.overrule(
+                        other.admin(), sameCluster ? new OverruledBeans(other, found, Set.of())::contains : _ -> false);
+            } catch (UnreachableException e) {
+                // This cluster has just responded, so one that is silent at another address is taken for another
+                // cluster.
+                if (cluster.sharesAddressWith(other)) {
+                    throw e;
+                }
+            }
+        }
+        return cluster.others().isEmpty() ? this : new TopicCheck(cluster.reread(), settings);
+    }
+
+    /**
      * Checks the topics, makes the changes that are allowed, and withholds from {@code KafkaAdmin} the topics that need nothing more.
      * Returns whether {@code KafkaAdmin} has work left, after which {@link #verify} must run.
      */
     boolean prepare(Connections connections) {
-        StartUpResult result = ensure(connections).failingOn(drift -> !isLeftToSpring(drift) && failsStart(drift));
+        StartUpResult result = ensure(connections).failingOn(this::failsBeforeKafkaAdmin);
         Set<String> leftToSpring = result.warnings().stream()
                 .filter(this::isLeftToSpring)
                 .map(TopicDrift::topic)
                 .collect(Collectors.toSet());
         ClusterState state = result.details().after().state();
-        // The policy of a retry topic has no partition count, so too few partitions cause no drift. KafkaAdmin adds
-        // them.
-        all.topics().stream()
-                .filter(topic -> !declared.contains(topic) && admin.autoCreates())
-                .filter(topic -> state.topic(topic).map(Topic::partitionCount).orElse(0)
-                        < cluster.bean(topic).map(NewTopic::numPartitions).orElse(0))
-                .forEach(leftToSpring::add);
+        List<TopicDrift> retryGrowths = growthsByRetryBeans(connections, state);
+        OverruledBeans overruled = new OverruledBeans(
+                cluster,
+                result,
+                retryGrowths.stream()
+                        .filter(drift -> isStrict() || drift.risk() != Risk.ORDERING)
+                        .map(TopicDrift::topic)
+                        .collect(Collectors.toSet()));
+        // A retry bean adds nothing to the policy of its topic, so it causes no drift. KafkaAdmin applies it.
+        for (String topic : all.topics()) {
+            cluster.bean(topic)
+                    .filter(_ -> !declared.contains(topic) && admin.autoCreates())
+                    .ifPresent(bean -> {
+                        if (overruled.addsPartitions(bean) && overruled.contains(bean)) {
+                            LOGGER.warn(
+                                    "Topic {} does not get the {} partitions of @RetryableTopic, because its declaration, its compaction or"
+                                            + " quorate.startup.on-drift=fail forbids that. Correct numPartitions, or declare the count under quorate.topics.",
+                                    topic,
+                                    bean.numPartitions());
+                        } else if (state.topic(topic).map(Topic::partitionCount).orElse(0) < bean.numPartitions()) {
+                            leftToSpring.add(topic);
+                        }
+                    });
+        }
         // If the start may go on and KafkaAdmin has work left, verify reports the result after that work.
         if (leftToSpring.isEmpty() || !result.isSuccess()) {
             logOrRefuseStart(result);
@@ -128,8 +213,10 @@ final class TopicCheck {
         if (!growing.isEmpty()) {
             warnOfGrowthByKafkaAdmin(connections, growing);
         }
-        OverruledBeans overruled = new OverruledBeans(cluster, result);
-        admin.overrule(overruled::contains);
+        admin.overrule(admin, overruled::contains);
+        cluster.others().stream()
+                .filter(other -> cluster.hasProperties() && cluster.sharesAddressWith(other))
+                .forEach(other -> other.admin().overrule(admin, overruled::contains));
         Map<String, NewTopic> replacements = applyReplacements(overruled, result);
         Set<String> replaced = replacements.keySet();
         for (String topic : leftToSpring) {
@@ -146,6 +233,26 @@ final class TopicCheck {
             admin.admin().setClusterId(state.clusterId()); // saves it a client of its own for observations
         }
         return !leftToSpring.isEmpty();
+    }
+
+    /** Returns the drifts that the retry beans would cause if they were declarations. Their risks tell whether partitions may be added. */
+    private List<TopicDrift> growthsByRetryBeans(Connections connections, ClusterState state) {
+        TopicPolicies.Builder wanted = TopicPolicies.builder();
+        cluster.beanTopics().stream()
+                .flatMap(topic -> cluster.bean(topic).stream())
+                .filter(NewTopicBeans::isForRetries)
+                .filter(bean -> state.topic(bean.name())
+                        .filter(topic -> topic.partitionCount() < bean.numPartitions())
+                        .isPresent())
+                .forEach(bean -> wanted.topic(TopicPolicy.named(bean.name())
+                        .partitions(bean.numPartitions())
+                        .build()));
+        TopicPolicies policies = wanted.build().failingIfUnsafe();
+        return policies.policies().isEmpty()
+                ? List.of()
+                : ensure(connections, policies, Mode.VALIDATE).details().after().violations().stream()
+                        .filter(TopicDrift.TooFewPartitions.class::isInstance)
+                        .toList();
     }
 
     /**
@@ -217,7 +324,32 @@ final class TopicCheck {
 
     /** Checks what {@code KafkaAdmin} has done. */
     void verify(Connections connections) {
-        logOrRefuseStart(ensure(connections, all, Mode.VALIDATE).failingOn(this::failsStart));
+        logOrRefuseStart(validateAfterChanges(connections, this::failsStart));
+    }
+
+    /** Repeats a validation that would refuse the start, because the broker that responds may not know of the latest changes yet. */
+    private StartUpResult validateAfterChanges(Connections connections, Predicate<TopicDrift> fails) {
+        Predicate<StartUpResult> starts = result -> result.isSuccess() || settings.onDrift() == OnDrift.WARN;
+        return Poller.every(Duration.ofMillis(100), Time.system())
+                .timeout(Collections.min(List.of(LONGEST_LAG, settings.timeout())))
+                .until(
+                        "the changed topics",
+                        () -> {
+                            StartUpResult result =
+                                    ensure(connections, all, Mode.VALIDATE).failingOn(fails);
+                            if (!starts.test(result)) {
+                                // A client keeps asking the broker that it is connected to, which may never catch up. A
+                                // new one picks at random.
+                                connections.close();
+                            }
+                            return result;
+                        },
+                        starts)
+                .last();
+    }
+
+    private boolean failsBeforeKafkaAdmin(TopicDrift drift) {
+        return !isLeftToSpring(drift) && failsStart(drift);
     }
 
     /** Checks all topics, and changes those for which {@link #mayChange} holds. One read is enough if all topics are as declared. */
@@ -235,9 +367,8 @@ final class TopicCheck {
         if (drifts.stream().allMatch(drift -> readOnlyTopics.contains(drift.topic()))
                 || (settings.onDrift() != OnDrift.WARN
                         && drifts.stream()
-                                .anyMatch(drift -> readOnlyTopics.contains(drift.topic())
-                                        && !isLeftToSpring(drift)
-                                        && failsStart(drift)))) {
+                                .anyMatch(drift ->
+                                        readOnlyTopics.contains(drift.topic()) && failsBeforeKafkaAdmin(drift)))) {
             return found;
         }
         // Reduce the policies of the read-only topics to their names, which leads to no change.
@@ -248,6 +379,9 @@ final class TopicCheck {
                         : policy),
                 mode);
         warnOfGrowth(changed);
+        if (changed.failingOn(this::failsBeforeKafkaAdmin).isSuccess()) {
+            return validateAfterChanges(connections, this::failsBeforeKafkaAdmin);
+        }
         // Validate against the full policies again. The exception is a failed step together with a violation of a
         // changeable topic that KafkaAdmin will not fix: unless drifts only warn, that result is returned as it is.
         return changed.details().results().stream().allMatch(StepResult::isSuccess)
@@ -265,11 +399,8 @@ final class TopicCheck {
         return connections.check(
                 connection,
                 hostWait,
-                (topics, timeout) -> topics.ensure(
-                                policies,
-                                mode,
-                                brief ? Collections.min(List.of(timeout, TIMEOUT_WITHOUT_AUTO_CREATE)) : timeout,
-                                consents())
+                brief ? BRIEF_TIMEOUT : settings.timeout(),
+                (topics, timeout) -> topics.ensure(policies, mode, timeout, consents())
                         .failingOn(drift ->
                                 policies.isHarmful(drift) || (isStrict() && Connections.isUnreachable(drift))));
     }

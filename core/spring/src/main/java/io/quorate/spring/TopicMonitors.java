@@ -30,14 +30,20 @@ final class TopicMonitors implements AutoCloseable {
     private final List<HealthMonitor> own = new ArrayList<>();
     private final ObjectProvider<TopicsAtStart> startUp;
     private final ClientSources sources;
+    private final boolean enabled;
 
     TopicMonitors(QuorateProperties properties, ConfigurableApplicationContext context) {
         this.startUp = context.getBeanProvider(TopicsAtStart.class);
         this.sources = context.getBean(ClientSources.class);
-        HealthMonitor bean = context.getBeanProvider(HealthMonitor.class).getIfUnique();
+        this.enabled = properties.monitors();
+        HealthMonitor bean = properties.enabled()
+                ? context.getBeanProvider(HealthMonitor.class).getIfUnique()
+                : null;
         // A monitor of the application, or of a parent context, may cover other topics than those declared here.
         boolean coversPrimary = context.containsLocalBean(MonitorAutoConfiguration.MONITOR);
-        List<ClusterTopics> clusters = withClassLoaderOf(context, () -> readClustersOrAddProblem(properties, context));
+        List<ClusterTopics> clusters = enabled && !TrainingRun.isActive()
+                ? withClassLoaderOf(context, () -> readClustersOrAddProblem(properties, context))
+                : List.of();
         if (bean != null && (!coversPrimary || clusters.isEmpty())) {
             parts.add(() -> TopicsHealth.of(bean));
         }
@@ -143,7 +149,8 @@ final class TopicMonitors implements AutoCloseable {
         startUp.ifAvailable(check -> all.addAll(check.problems()));
         parts.forEach(part -> all.add(part.get()));
         return all.isEmpty()
-                ? new TopicsHealth(TopicReadiness.Status.UNKNOWN, "no topics are declared")
+                ? new TopicsHealth(
+                        TopicReadiness.Status.UNKNOWN, enabled ? "no topics are declared" : "monitoring is turned off")
                 : TopicsHealth.worst(all);
     }
 

@@ -37,6 +37,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
     private final UsedTopics used;
     private final Map<String, Set<String>> checkedBeans = new HashMap<>();
     private final List<TopicCheck> unfinished = new ArrayList<>();
+    private final Set<String> contacted = new HashSet<>();
     private final Set<String> unreachable = new HashSet<>();
     private final Set<String> logged = new HashSet<>();
     private final List<BackgroundCheck> background = new CopyOnWriteArrayList<>();
@@ -47,12 +48,12 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
         this.properties = properties;
         this.context = context;
         this.connections = connections;
-        this.used = new UsedTopics(context, connections);
+        this.used = new UsedTopics(context.getBeanFactory(), connections);
     }
 
     @Override
     public void afterPropertiesSet() {
-        if (properties.startup().newTopics()) {
+        if (properties.checksAtStart() && properties.startup().newTopics()) {
             NewTopicBeans.waiting(context.getBeanFactory())
                     .forEach(bean -> LOGGER.warn(
                             "A Kafka client is needed while the class that defines the bean {} is being created, so its topics cannot be created"
@@ -74,8 +75,10 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
         for (TopicCheck check : checks()) {
             if (recordBeanTopicsIfChanged(check)) {
                 run(check, () -> {
-                    if (check.prepare(connections)) {
-                        unfinished.add(check);
+                    TopicCheck own = check.withoutBeansOverruledByOthers(connections);
+                    recordBeanTopicsIfChanged(own);
+                    if (own.prepare(connections)) {
+                        unfinished.add(own);
                     }
                 });
             }
@@ -83,6 +86,9 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
     }
 
     private List<TopicCheck> checks() {
+        if (!properties.checksAtStart()) {
+            return List.of();
+        }
         List<ClusterTopics> clusters = ClusterTopics.of(properties, context);
         List<String> unchecked = clusters.stream()
                 .flatMap(cluster -> cluster.unchecked().stream())
@@ -116,6 +122,9 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
             return;
         }
         try {
+            if (contacted.add(admin.name())) {
+                check.requireFirstResponse(connections);
+            }
             step.run();
         } catch (UnreachableException e) {
             StartRefusedException refusal = connections.refusal(check.cluster().connection(), e);
@@ -157,7 +166,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
             }
         }
         background.forEach(BackgroundCheck::start);
-        if (properties.startup().inspect() && unreachable.isEmpty()) {
+        if (properties.checksAtStart() && properties.startup().inspect() && unreachable.isEmpty()) {
             used.inspect(declared);
         } else {
             connections.close();

@@ -111,7 +111,8 @@ final class TopicsBeforeClients implements BeanPostProcessor, SmartInitializingS
         String id = properties.clusterId();
         if (id == null
                 || id.isBlank()
-                || properties.startup().onUnreachable() == QuorateProperties.OnUnreachable.BACKGROUND) {
+                || !properties.checksAtStart()
+                || properties.startup().startsWithoutCluster()) {
             return;
         }
         ClientSource source = beans.getBean(ClientSources.class).choose(admin);
@@ -119,6 +120,7 @@ final class TopicsBeforeClients implements BeanPostProcessor, SmartInitializingS
             beans.getBean(Connections.class)
                     .check(
                             source,
+                            properties.startup().timeout(),
                             properties.startup().timeout(),
                             (topics, timeout) -> topics.ensure(
                                     TopicPolicies.builder().clusterId(id).build(), Mode.VALIDATE, timeout));

@@ -21,7 +21,7 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.ApplicationContext;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.config.KafkaStreamsConfiguration;
 import org.springframework.kafka.core.ConsumerFactory;
@@ -40,7 +40,7 @@ final class UsedTopics implements AutoCloseable {
     /** Listeners wait this long, because a consumer may auto-create the very topic whose name is wrong. */
     private static final Duration HEAD_START = Duration.ofSeconds(2);
 
-    private final ApplicationContext context;
+    private final ConfigurableListableBeanFactory beans;
     private final Connections connections;
     private final Map<Map<String, String>, Usage> usages = new LinkedHashMap<>();
     private volatile @Nullable Thread thread;
@@ -56,21 +56,24 @@ final class UsedTopics implements AutoCloseable {
         }
     }
 
-    UsedTopics(ApplicationContext context, Connections connections) {
-        this.context = context;
+    UsedTopics(ConfigurableListableBeanFactory beans, Connections connections) {
+        this.beans = beans;
         this.connections = connections;
     }
 
     /** Collects the topics in use, inspects them in a background thread, and closes the connections when that is done. */
     void inspect(Set<String> declared) {
-        for (KafkaListenerEndpointRegistry registry : context.getBeansOfType(
-                        KafkaListenerEndpointRegistry.class, false, false)
+        // The registry's getAllListenerContainers() would create the prototypes among the containers that are beans.
+        for (KafkaListenerEndpointRegistry registry : ApplicationBeans.existing(
+                        beans, KafkaListenerEndpointRegistry.class)
                 .values()) {
-            registry.getAllListenerContainers().stream()
+            Stream.concat(
+                            registry.getListenerContainers().stream(),
+                            ApplicationBeans.existing(beans, MessageListenerContainer.class).values().stream())
                     .filter(MessageListenerContainer::isAutoStartup)
                     .forEach(container -> addListener(container, registry, declared));
         }
-        context.getBeansOfType(KafkaStreamsConfiguration.class, false, false)
+        ApplicationBeans.existing(beans, KafkaStreamsConfiguration.class)
                 .values()
                 .forEach(this::addStreams);
         usages.values().removeIf(usage -> !usage.hasUndeclared);

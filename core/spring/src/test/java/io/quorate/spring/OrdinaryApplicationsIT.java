@@ -3,7 +3,6 @@ package io.quorate.spring;
 
 import static io.quorate.spring.Application.await;
 import static io.quorate.spring.Application.health;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.Await;
@@ -15,20 +14,16 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -37,23 +32,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.actuate.health.HealthEndpoint;
-import org.springframework.boot.actuate.health.Status;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Primary;
-import org.springframework.kafka.annotation.KafkaListener;
-import org.springframework.kafka.annotation.RetryableTopic;
 import org.springframework.kafka.config.TopicBuilder;
 import org.springframework.kafka.core.ABSwitchCluster;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
 
-/** An application that declares nothing under {@code quorate} starts, is as healthy, and leaves the same topics as without the starter. */
+/**
+ * The health of applications that declare little or nothing under {@code quorate}. {@code OrdinaryApplicationsTest} in {@code src/it/shop}
+ * compares such applications with and without the starter.
+ */
 class OrdinaryApplicationsIT {
     @RegisterExtension
     static final TestClusterExtension KAFKA = TestClusterExtension.of(
@@ -103,58 +93,6 @@ class OrdinaryApplicationsIT {
         }
     }
 
-    static class Retries {
-        @RetryableTopic(attempts = "2")
-        @KafkaListener(topics = "${prefix}orders", groupId = "${prefix}shop", autoStartup = "false")
-        void onOrder(String order) {}
-    }
-
-    static class FiltersItsBeans {
-        FiltersItsBeans(KafkaAdmin admin) {
-            admin.setCreateOrModifyTopic(topic -> !topic.name().endsWith("orders"));
-        }
-    }
-
-    static class PassivePartner {
-        @Bean
-        @Primary
-        KafkaAdmin own() {
-            return new KafkaAdmin(KAFKA.cluster().clientConfig());
-        }
-
-        @Bean
-        KafkaAdmin partner(@Value("${down}") String address) {
-            return passiveAdmin(address);
-        }
-    }
-
-    static class PassivePrimary {
-        @Bean
-        @Primary
-        KafkaAdmin reader() {
-            KafkaAdmin reader = new KafkaAdmin(KAFKA.cluster().principal("reader"));
-            reader.setAutoCreate(false);
-            return reader;
-        }
-
-        @Bean
-        KafkaAdmin creator() {
-            return new KafkaAdmin(KAFKA.cluster().clientConfig());
-        }
-    }
-
-    static class PartnerWithoutPrimary {
-        @Bean
-        KafkaAdmin own() {
-            return new KafkaAdmin(KAFKA.cluster().clientConfig());
-        }
-
-        @Bean
-        KafkaAdmin partner(@Value("${down}") String address) {
-            return passiveAdmin(address);
-        }
-    }
-
     static class Switches {
         private final ABSwitchCluster clusters;
 
@@ -170,51 +108,6 @@ class OrdinaryApplicationsIT {
                 admin.setBootstrapServersSupplier(clusters);
             }
         }
-    }
-
-    static Stream<Arguments> setUps() {
-        String hidden = "spring.kafka.admin.properties." + LOGIN + ": " + loginOf("reader");
-        return Stream.of(
-                setUp("no beans", "", 0),
-                setUp("new topics", "", 0, Orders.class, SeveralTopics.class),
-                setUp("a topic that the bean grows", "", 1, Orders.class),
-                setUp("a topic that is larger than its bean", "", 3, Orders.class),
-                setUp("retry topics", "", 2, Orders.class, Retries.class),
-                setUp("a filter", "", 0, Orders.class, SeveralTopics.class, FiltersItsBeans.class),
-                setUp("lazy beans", "spring.main.lazy-initialization: true", 0, Orders.class),
-                setUp("a bean that nobody creates", NO_AUTO_CREATE, 0, Orders.class),
-                setUp("a topic that KafkaAdmin may not see", hidden, 2, Orders.class),
-                setUp("a second KafkaAdmin that creates nothing", "", 0, Orders.class, PassivePartner.class),
-                setUp("a primary KafkaAdmin that creates nothing", "", 0, Orders.class, PassivePrimary.class),
-                setUp("no primary KafkaAdmin", "", 0, Orders.class, PartnerWithoutPrimary.class));
-    }
-
-    private static Arguments setUp(String name, String yaml, int existingPartitions, Class<?>... beans) {
-        return Arguments.of(name, yaml, existingPartitions, List.of(beans));
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("setUps")
-    void theStarterChangesNothing(String name, String yaml, int existingPartitions, List<Class<?>> beans)
-            throws Exception {
-        String plain = newPrefix();
-        if (existingPartitions > 0) {
-            create(plain + "orders", existingPartitions);
-            create(prefix + "orders", existingPartitions);
-        }
-
-        application(plain, beans)
-                .with(yaml, "quorate.enabled: false")
-                .run(context -> assertThat(overallStatus(context)).isEqualTo(Status.UP));
-        application(prefix, beans).with(yaml).run(context -> {
-            // The first poll may come before KafkaAdmin has created the topics that are left to it.
-            await(() -> Stream.of("not been read", "was not found").noneMatch(health(context)::contains));
-            assertThat(overallStatus(context)).as(health(context)).isEqualTo(Status.UP);
-            assertThat(health(context)).doesNotContain("has not reached the cluster");
-        });
-
-        // The broker learns of a change a moment after the controller has confirmed it.
-        Await.until(() -> assertThat(topics(prefix)).isEqualTo(topics(plain)));
     }
 
     @Test
@@ -330,33 +223,6 @@ class OrdinaryApplicationsIT {
         return application;
     }
 
-    /** The partition count and the own configs of each topic with the prefix, by the rest of its name. */
-    private Map<String, String> topics(String topicPrefix) throws Exception {
-        Map<String, String> topics = new TreeMap<>();
-        for (String name : admin.listTopics().names().get()) {
-            if (name.startsWith(topicPrefix)) {
-                ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-                Map<String, String> configs = new TreeMap<>();
-                requireNonNull(admin.describeConfigs(List.of(resource))
-                                .all()
-                                .get()
-                                .get(resource))
-                        .entries()
-                        .stream()
-                        .filter(entry -> entry.source() == ConfigSource.DYNAMIC_TOPIC_CONFIG)
-                        .forEach(entry -> configs.put(entry.name(), entry.value()));
-                int partitions = requireNonNull(admin.describeTopics(List.of(name))
-                                .allTopicNames()
-                                .get()
-                                .get(name))
-                        .partitions()
-                        .size();
-                topics.put(name.substring(topicPrefix.length()), partitions + " " + configs);
-            }
-        }
-        return topics;
-    }
-
     private void create(String topic, int partitions) throws Exception {
         new KafkaAdmin(KAFKA.cluster().clientConfig()).createOrModifyTopics(new NewTopic(topic, partitions, (short) 1));
         Await.until(() -> admin.describeTopics(List.of(topic)).allTopicNames().get());
@@ -366,20 +232,8 @@ class OrdinaryApplicationsIT {
         return "127.0.0.1:" + reserved.getLocalPort();
     }
 
-    private static KafkaAdmin passiveAdmin(String address) {
-        Map<String, Object> configs = new HashMap<>(KAFKA.cluster().clientConfig());
-        configs.put("bootstrap.servers", address);
-        KafkaAdmin passive = new KafkaAdmin(configs);
-        passive.setAutoCreate(false);
-        return passive;
-    }
-
     private static void awaitStatus(ApplicationContext context, String status) {
         await(() -> health(context).startsWith(status));
-    }
-
-    private static Status overallStatus(ApplicationContext context) {
-        return context.getBean(HealthEndpoint.class).health().getStatus();
     }
 
     private static String loginOf(String user) {

@@ -7,6 +7,7 @@ import io.quorate.architecture.Await;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.kafka.KafkaAutoConfiguration;
@@ -31,9 +34,13 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.kafka.annotation.RetryableTopic;
 import org.springframework.kafka.config.TopicBuilder;
 import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
 /** Applications on three brokers. */
 @Tag("smoke")
@@ -241,6 +248,84 @@ class TopicsAtStartIT {
         awaitTopic("disputed", 1, month);
         awaitTopic("new-placed", 1, month);
         awaitTopic("new-unsized", 1, month);
+    }
+
+    static class Retries {
+        @RetryableTopic(numPartitions = "3", attempts = "2", kafkaTemplate = "kafkaTemplate")
+        @KafkaListener(topics = "#{'${retried}'.split(',')}", groupId = "retries", autoStartup = "false")
+        void take(String record) {}
+    }
+
+    @Test
+    void aRetryableListenerGrowsOnlyTheTopicsThatMayGrow() throws Exception {
+        for (String topic : List.of("r-keyed", "r-sized", "r-range", "r-partner", "r-with", "r-free", "r-strict")) {
+            create(new NewTopic(topic, 1, (short) 3));
+        }
+        create(new NewTopic("r-compacted", 1, (short) 3).configs(Map.of("cleanup.policy", "compact")));
+        ApplicationContextRunner retrying = application
+                .withBean(TaskScheduler.class, SimpleAsyncTaskScheduler::new)
+                .withUserConfiguration(Retries.class);
+
+        retrying.withPropertyValues("retried=r-strict", "quorate.startup.on-drift=fail")
+                .run(context -> context.getBean(KafkaAdmin.class).initialize());
+        retrying.withPropertyValues(
+                        "retried=r-keyed,r-sized,r-range,r-partner,r-compacted,r-free",
+                        "quorate.topics.keyed.matching=r-keyed.*",
+                        "quorate.topics.keyed.keyed=true",
+                        "quorate.topics.sized.matching=r-sized",
+                        "quorate.topics.sized.partitions=2",
+                        "quorate.topics.range.matching=r-range",
+                        "quorate.topics.range.partitions=1..4",
+                        "quorate.topics.r-with.co-partitioned-with=r-partner")
+                .run(context -> assertThat(context.getBean(KafkaAdmin.class).initialize())
+                        .isTrue());
+
+        for (String topic : List.of("r-free", "r-range", "r-keyed-dlt", "r-strict-dlt")) {
+            awaitTopic(topic, 3, Map.of());
+        }
+        awaitTopic("r-sized", 2, Map.of());
+        for (String topic : List.of("r-keyed", "r-partner", "r-compacted", "r-strict")) {
+            awaitTopic(topic, 1, Map.of());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"same, primary, true", "other, primary, true", "other, second, true", "same, primary, false"})
+    void theDeclarationsHoldForEveryKafkaAdminOfTheCluster(String address, String declaring, boolean autoCreate)
+            throws Exception {
+        String prefix = address + "-" + declaring + "-" + autoCreate + "-";
+        List<NewTopic> beans = new ArrayList<>();
+        for (String topic : List.of("named", "matched", "free")) {
+            create(new NewTopic(prefix + topic, 1, (short) 3));
+            beans.add(new NewTopic(prefix + topic, 2, (short) 3));
+        }
+        String[] brokers = KAFKA.cluster().bootstrapServers().split(",", -1);
+        Map<String, KafkaAdmin> admins = Map.of(
+                "primary", new KafkaAdmin(Map.of("bootstrap.servers", brokers[0])),
+                "second", new KafkaAdmin(Map.of("bootstrap.servers", brokers[address.equals("same") ? 0 : 1])));
+        admins.forEach((name, admin) -> admin.setAutoCreate(autoCreate && !name.equals(declaring)));
+
+        application
+                .withBean("primary", KafkaAdmin.class, () -> admins.get("primary"), bean -> bean.setPrimary(true))
+                .withBean("second", KafkaAdmin.class, () -> admins.get("second"))
+                .withBean(KafkaAdmin.NewTopics.class, () -> new KafkaAdmin.NewTopics(beans.toArray(NewTopic[]::new)))
+                .withPropertyValues(
+                        "quorate.startup.on-drift=fail-if-unsafe",
+                        "quorate.topics.named.name=" + prefix + "named",
+                        "quorate.topics.named.partitions=1",
+                        "quorate.topics.named.keyed=true",
+                        "quorate.topics.named.kafka-admin=" + declaring,
+                        "quorate.topics.matched.matching=" + prefix + "match.*",
+                        "quorate.topics.matched.keyed=true",
+                        "quorate.topics.matched.kafka-admin=" + declaring)
+                .run(context -> {
+                    assertThat(context).hasNotFailed();
+                    admins.values().forEach(KafkaAdmin::initialize);
+                });
+
+        awaitTopic(prefix + "free", 2, Map.of());
+        awaitTopic(prefix + "named", 1, Map.of());
+        awaitTopic(prefix + "matched", 1, Map.of());
     }
 
     private static void awaitTopic(String topic, int partitions, Map<String, String> configs) throws Exception {

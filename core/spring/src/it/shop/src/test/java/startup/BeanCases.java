@@ -139,6 +139,13 @@ abstract class BeanCases {
                 second.admin().deleteTopics(List.of("far-bean")).all().get();
                 App.eventually(() -> assertThat(App.health(context)).startsWith("DOWN").contains("far-bean"));
             });
+
+            // What is declared for one cluster overrules no bean of another.
+            app.get().with("quorate.topics.near-twin.partitions=1", "quorate.topics.near-twin.replication-factor=1", "quorate.topics.near-twin.kafka-admin=far")
+                    .with(topic("near-twin", 1, 3))
+                    .starts();
+            assertThat(kafka.shape("near-twin")).startsWith("1/3/");
+            assertThat(remote.shape("near-twin")).startsWith("1/1/");
         }
     }
 
