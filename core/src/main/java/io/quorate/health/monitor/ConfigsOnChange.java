@@ -73,7 +73,7 @@ final class ConfigsOnChange {
                 .map(Topic::name)
                 .collect(Collectors.toSet());
         if (dueTopics.isEmpty()) {
-            refreshOldConfigs(observed);
+            refreshOldConfigs(observed, dueTopics);
             return;
         }
         // Remove the entries first, so that a topic whose read fails is due again at the next poll.
@@ -84,15 +84,22 @@ final class ConfigsOnChange {
         cache.addTopicConfigs(observed, dueTopics, reread.topicConfigs());
         cache.store(reread, EnumSet.of(Section.FEATURES, Section.BROKER_CONFIGS));
         rememberTopicsWithConfigs(reread);
+        // A topic whose configs are denied is due at every poll, which must not keep the others from being read. Any
+        // other failure may be an outage of ZooKeeper, in which a second read would hold one more handler.
+        if (reread.topicConfigs().gaps().stream()
+                .allMatch(gap -> CachedSection.LASTING_GAP_KINDS.contains(gap.category()))) {
+            refreshOldConfigs(observed, dueTopics);
+        }
     }
 
     /**
      * Reads the configs that have outlasted their interval. A failure keeps the cached values, adds no gap and is not retried before the next
      * interval, because the application works without ZooKeeper and must stay ready.
      */
-    private void refreshOldConfigs(ClusterState observed) {
+    private void refreshOldConfigs(ClusterState observed, Set<String> justRequested) {
         Instant now = observed.observedAt();
         Set<String> oldTopics = observed.topics().orElse(Map.of()).values().stream()
+                .filter(topic -> !justRequested.contains(topic.name()))
                 .filter(topic -> !askedAt.getOrDefault(topic.name(), now)
                         .plus(intervalOf(topic))
                         .isAfter(now))

@@ -12,6 +12,7 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Clusters;
+import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.health.ClusterHealth;
@@ -20,6 +21,7 @@ import io.quorate.health.TopicReadiness;
 import io.quorate.problem.Subject;
 import io.quorate.time.ManualTime;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,6 +108,40 @@ class OwnTopicsTest {
         source.minIsr = 3;
         time.advance(Duration.ofHours(1));
         poll(DOWN, "below min.insync.replicas=3");
+    }
+
+    @Test
+    void sparingZooKeeperNoticesARaisedMinIsrBesideATopicWhoseConfigsAreDenied() {
+        raiseMinIsrBesideAnUnreadableTopic(Gap.Category.DENIED);
+
+        poll(DOWN, "below min.insync.replicas=3");
+    }
+
+    @Test
+    void sparingZooKeeperAddsNoReadToOneThatGotNoResponse() {
+        raiseMinIsrBesideAnUnreadableTopic(Gap.Category.UNREACHABLE);
+        long before = configReads();
+
+        monitor.pollOnce();
+
+        assertThat(configReads()).isEqualTo(before + 1);
+    }
+
+    private void raiseMinIsrBesideAnUnreadableTopic(Gap.Category category) {
+        source.sparing = true;
+        source.topics =
+                List.of(topic("orders", partition(0, ALL, List.of(1, 2))), topic("opaque", partition(0, ALL, ALL)));
+        source.fault = state -> {
+            Map<String, ConfigSet> configs =
+                    new HashMap<>(state.build().topicConfigs().orElse(Map.of()));
+            return configs.remove("opaque") == null
+                    ? state
+                    : state.topicConfigs(Observed.of(
+                            configs, List.of(new Gap(Gap.topicConfigsSubject("opaque"), category, "not read"))));
+        };
+        poll(UP, "min.insync.replicas is met");
+        source.minIsr = 3;
+        time.advance(Duration.ofHours(1));
     }
 
     @Test
