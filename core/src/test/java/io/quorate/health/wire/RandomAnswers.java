@@ -223,13 +223,16 @@ record RandomAnswers(RandomCluster cluster) {
             long fetched = switch (voter) {
                 case BEHIND -> NOW - 60_000;
                 case NEVER_SEEN -> -1;
-                case NEW_DISK -> NOW - 1_000;
+                case NEW_DISK -> NOW - 6_000;
+                case ID_IN_USE_TWICE -> NOW - 1_000;
                 default -> NOW;
             };
             quorum.currentVoters()
                     .add(replica(id, voter == Voter.WITHOUT_DIRECTORY_ID ? Uuid.ZERO_UUID : new Uuid(id, 1), fetched));
-            if (voter == Voter.NEW_DISK || voter == Voter.OLD_DISK_STILL_LISTED) {
-                quorum.observers().add(replica(id, new Uuid(id, 2), voter == Voter.NEW_DISK ? NOW : NOW - 60_000));
+            if (voter == Voter.NEW_DISK || voter == Voter.ID_IN_USE_TWICE) {
+                quorum.observers().add(replica(id, new Uuid(id, 2), NOW));
+            } else if (voter == Voter.OLD_DISK_STILL_LISTED) {
+                quorum.observers().add(replica(id, new Uuid(id, 2), NOW - 60_000));
             }
         }
         return new DescribeQuorumResponseData()

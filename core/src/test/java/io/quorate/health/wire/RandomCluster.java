@@ -30,6 +30,7 @@ record RandomCluster(Map<TopicPartition, Log> logs, Map<String, Group> groups, L
         BEHIND,
         NEVER_SEEN,
         NEW_DISK,
+        ID_IN_USE_TWICE,
         OLD_DISK_STILL_LISTED,
         WITHOUT_DIRECTORY_ID
     }

@@ -158,20 +158,24 @@ class RawAdminProperties implements AutoCloseable {
                 .sections(Set.of(Section.QUORUM))
                 .build()
                 .observe();
-        Optional<QuorumFinding.Degraded> found =
-                HealthCheck.with(HealthPolicy.defaults()).check(state).finding(QuorumFinding.Degraded.class);
+        var report = HealthCheck.with(HealthPolicy.defaults()).check(state);
+        Optional<QuorumFinding.Degraded> found = report.finding(QuorumFinding.Degraded.class);
 
         QuorumInfo raw = Live.get(admin.describeMetadataQuorum().quorumInfo());
         List<ReplacedVoter> replaced = new ArrayList<>();
         List<Integer> behind = new ArrayList<>();
+        List<Integer> inUseTwice = new ArrayList<>();
         for (ReplicaState voter : raw.voters()) {
             Optional<ReplicaState> newDisk = raw.observers().stream()
                     .filter(other -> other.replicaId() == voter.replicaId() && fetched(other) > fetched(voter))
                     .findFirst();
-            newDisk.ifPresent(disk -> replaced.add(
-                    new ReplacedVoter(voter.replicaId(), voter.replicaDirectoryId(), disk.replicaDirectoryId())));
-            if (newDisk.isPresent() || fetched(raw.voters().getFirst()) - fetched(voter) > 5_000) {
+            if (fetched(raw.voters().getFirst()) - fetched(voter) > 5_000) {
                 behind.add(voter.replicaId());
+                newDisk.ifPresent(disk -> replaced.add(
+                        new ReplacedVoter(voter.replicaId(), voter.replicaDirectoryId(), disk.replicaDirectoryId())));
+            } else if (newDisk.isPresent()) {
+                // The voter's own directory still fetches, so the other one may belong to a second node.
+                inUseTwice.add(voter.replicaId());
             }
             assertThat(state.quorum().value().orElseThrow().isVoter(voter.replicaId()))
                     .isEqualTo(newDisk.isEmpty());
@@ -179,6 +183,10 @@ class RawAdminProperties implements AutoCloseable {
         assertThat(found.map(QuorumFinding.Degraded::behind).orElse(List.of())).isEqualTo(behind);
         assertThat(found.map(QuorumFinding.Degraded::replaced).orElse(List.of()))
                 .isEqualTo(replaced);
+        assertThat(report.finding(QuorumFinding.SharedId.class)
+                        .map(QuorumFinding.SharedId::nodeIds)
+                        .orElse(List.of()))
+                .isEqualTo(inUseTwice);
         cluster.voters().forEach(voter -> Statistics.label("voter").collect(voter));
         covers("voter", List.of(RandomCluster.Voter.values()));
     }
