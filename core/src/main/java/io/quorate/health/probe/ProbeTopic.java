@@ -97,6 +97,12 @@ final class ProbeTopic {
         if (seen.isPresent() && missing.isEmpty()) {
             return "Topic " + name + " has a partition for each of the brokers " + brokers + ".";
         }
+        Optional<Reason> objection = seen.flatMap(topic -> ReplicationFactorEvidence.findObjectionToAddingPartitions(
+                topic, new AdminCalls(admin, timeout).replicas().observeReassignments(List.of(topic))));
+        if (objection.isPresent()) {
+            return "Did not add partitions to topic " + name + ": " + objection.get() + ".";
+        }
+        // This comes second, because a partition that is being reassigned lists more replicas than it will keep.
         if (brokers.isEmpty() || brokers.size() < replicas) {
             String message = "Could not prepare the probe topic " + name + ": its partitions need "
                     + Text.count(Math.max(1, replicas), "broker") + ", but "
@@ -106,11 +112,6 @@ final class ProbeTopic {
                     message,
                     List.of(Reason.of(InvalidReplicationFactorException.class, new Subject.Topic(name), message)),
                     null);
-        }
-        Optional<Reason> objection = seen.flatMap(topic -> ReplicationFactorEvidence.findObjectionToAddingPartitions(
-                topic, new AdminCalls(admin, timeout).replicas().observeReassignments(List.of(topic))));
-        if (objection.isPresent()) {
-            return "Did not add partitions to topic " + name + ": " + objection.get() + ".";
         }
         try {
             if (seen.isEmpty()) {
