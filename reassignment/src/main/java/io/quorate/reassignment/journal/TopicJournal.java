@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * owner renews it by writing to the topic. A second process that opens the journal waits for the lease to expire, and gets a
  * {@link JournalInUseException} if the lease is renewed. If the lease expires, the second process takes over and fences the earlier
  * owner's transactional producer. If the earlier owner was paused rather than terminated, it detects the takeover before its next write. An
- * owner that runs a Quorate version from 2026-12-26 or earlier (see the changelog) writes no lease, so a second process fences it without
+ * owner whose build of Quorate writes no lease cannot be waited for, so a second process fences it without
  * waiting. The journal reads only committed records from the topic.
  *
  * <p>An owner whose lease has expired because it cannot reach the journal keeps watching its copies. If it has to change the cluster before
