@@ -44,6 +44,8 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
@@ -88,6 +90,14 @@ class OrdinaryApplicationsTest {
     @AfterEach
     void release() throws IOException {
         reserved.close();
+    }
+
+    /** The levels that an application sets outlive it, and other classes in this JVM read the log. */
+    @AfterEach
+    void restoreLogLevels() {
+        LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
+        logging.setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.INFO);
+        logging.setLogLevel("io.quorate", null);
     }
 
     @EnableAutoConfiguration
