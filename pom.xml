@@ -63,6 +63,7 @@
     <quorate.unit.jit>1</quorate.unit.jit>
     <quorate.boot.skip>true</quorate.boot.skip>
     <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <j2html.version>1.6.0</j2html.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
@@ -287,6 +288,11 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-model</artifactId>
         <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>com.j2html</groupId>
@@ -662,6 +668,7 @@
                     <include>org.slf4j:slf4j-api</include>
                     <include>org.jspecify:jspecify</include>
                     <include>com.fasterxml.jackson.core:jackson-core</include>
+                    <include>de.siegmar:fastcsv</include>
                     <include>com.j2html:j2html</include>
                     <include>io.github.resilience4j:resilience4j-core</include>
                     <include>io.github.resilience4j:resilience4j-retry</include>

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.file.CsvReader;
+import io.quorate.internal.file.CsvRow;
+import io.quorate.internal.file.CsvTable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -23,18 +23,18 @@ import org.apache.kafka.common.TopicPartition;
  * several. A file is limited to 256 MiB, and a row to 1,048,576 characters. Semicolons and tabs are also accepted as separators, because
  * spreadsheets may use them.
  *
- * <p>Empty columns are ignored. A file may have a header, which names the columns in any order. A file may also begin with a line of free
- * text, such as a spreadsheet's caption, which is skipped. However, if that line could be a damaged data row, the file is rejected, so that
- * no offset is silently dropped. For example, in a file without a header, {@code Offsets before the upgrade} is skipped. A single word such
- * as {@code orders}, or text with a number such as {@code orders 0 42}, counts as a damaged row.
+ * <p>The file is in UTF-8, or in UTF-16 with a byte order mark. Empty columns are ignored. A file may have a header, which names the columns
+ * in any order; other columns under it, such as {@code LAG}, are ignored. A file may also begin with a line of free text, such as a
+ * spreadsheet's caption, which is skipped. However, if that line could be a damaged data row, the file is rejected, so that no offset is
+ * silently dropped. For example, in a file without a header, {@code Offsets before the upgrade} is skipped. A single word such as
+ * {@code orders}, or text with a number such as {@code orders 0 42}, counts as a damaged row.
  *
  * <p>A file that names groups must name one on every row, so merged cells are rejected. Only in a file without a header may the first rows
  * have a blank group: they belong to the group with an empty id, which old clients can use.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");
-    private static final Pattern SEPARATOR = Pattern.compile("\\d\"?(?: *+(?=[;|:\\t]))?([;|:\\t ]) *+\"?\\d++\"?$");
-    private static final int MAX_PROBLEMS_SHOWN = 10;
+    private static final String GROUP = "group";
 
     private OffsetsCsv() {}
 
@@ -119,109 +119,44 @@ public final class OffsetsCsv {
 
     private static Map<String, ResetTarget.Offsets> parse(Path file, Optional<String> onlyGroup) throws IOException {
         Map<String, Map<TopicPartition, Long>> groups = new TreeMap<>();
-        List<String> problems = new ArrayList<>();
-        try (CsvReader reader = CsvReader.open(file, false, why -> invalidFile(file, why))) {
-            var header = reader.detectSeparatorAndPeek(3).stream()
-                    .filter(row -> OffsetColumns.ofHeader(row).isPresent())
-                    .findFirst();
-            int headerLine = header.map(CsvReader.Line::number).orElse(0);
-            Optional<OffsetColumns> layout = Optional.empty();
-            boolean anyGroupNamed = false;
-            int firstLineWithBlankGroup = 0;
-            for (var row = reader.next(); row != null && problems.size() < MAX_PROBLEMS_SHOWN; row = reader.next()) {
-                int line = row.number();
-                if (layout.isEmpty()) {
-                    layout = OffsetColumns.ofHeader(row);
-                    if (layout.isPresent() || OffsetColumns.isTitle(row, line < headerLine)) {
-                        continue;
-                    }
-                }
-                Optional<String> extra = layout.isEmpty() ? OffsetColumns.extraInHeader(row) : Optional.empty();
-                extra = extra.isPresent() ? extra : OffsetColumns.extraInData(row, layout);
-                if (extra.isPresent()) {
-                    // The other rows probably have that column too, so one error is enough.
-                    problems.add(
-                            "line " + line + ": " + extra.get() + "; expected " + expectedColumns(layout, onlyGroup));
-                    break;
-                }
-                if (layout.isEmpty()) {
-                    layout = OffsetColumns.ofData(row);
-                }
-                List<String> cells = layout.isPresent() ? layout.get().cells(row) : List.of();
-                int columns = onlyGroup.isEmpty()
-                        ? 4
-                        : layout.map(found -> found.indexes().size()).orElse(3);
-                Optional<String> problem = cells.size() == columns
-                        ? addOffset(
-                                cells,
-                                groups.computeIfAbsent(
-                                        columns == 4 ? cells.getFirst() : onlyGroup.orElseThrow(),
-                                        _ -> new HashMap<>()))
-                        : Optional.of("expected " + (columns == 4 ? "group," : "") + "topic,partition,offset"
-                                + wrongSeparatorHint(String.join(",", row.fields())));
-                problem.ifPresent(text -> problems.add("line " + line + ": " + text));
-                if (cells.size() == 4) {
-                    boolean blank = isBlank(cells.getFirst());
-                    anyGroupNamed |= !blank;
-                    if (blank && firstLineWithBlankGroup == 0 && (anyGroupNamed || header.isPresent())) {
-                        firstLineWithBlankGroup = line;
-                    }
-                }
+        new CsvTable(file, (onlyGroup.isPresent() ? "[group,]" : "group,") + "topic,partition,offset").forEach(row -> {
+            String group =
+                    row.has(GROUP) ? namedGroup(row, groups.keySet()) : impliedGroup(row, onlyGroup.orElseThrow());
+            TopicPartition partition = row.partition();
+            long offset = row.integer("offset", Long.MAX_VALUE);
+            if (groups.computeIfAbsent(group, _ -> new HashMap<>()).put(partition, offset) != null) {
+                throw new IllegalArgumentException(partition + " is listed twice");
             }
-            if (anyGroupNamed && firstLineWithBlankGroup > 0) {
-                problems.add(
-                        0,
-                        "line " + firstLineWithBlankGroup
-                                + ": the group is blank; unmerge the cells, and name the group on every"
-                                + " row (if its id is really empty, put its rows first in a file without a header)");
-            }
-            if (header.isPresent() && groups.isEmpty() && problems.isEmpty()) {
-                problems.add("line " + headerLine + ": no offsets follow the header");
-            }
-        }
-        if (!problems.isEmpty() || groups.isEmpty()) {
-            throw invalidFile(file, problems.isEmpty() ? "it is empty" : String.join("; ", problems));
+        });
+        if (groups.isEmpty()) {
+            throw invalidFile(file, "it has no offsets");
         }
         Map<String, ResetTarget.Offsets> targets = new TreeMap<>();
         groups.forEach((group, offsets) -> targets.put(group, new ResetTarget.Offsets(offsets)));
         return Collections.unmodifiableMap(targets);
     }
 
-    private static String expectedColumns(Optional<OffsetColumns> layout, Optional<String> onlyGroup) {
-        String group =
-                layout.map(found -> found.indexes().size() == 4 ? "group," : "").orElse("[group,]");
-        return (onlyGroup.isEmpty() ? "group," : group) + "topic,partition,offset";
+    private static String namedGroup(CsvRow row, Set<String> earlierGroups) {
+        String group = row.exactName(GROUP);
+        if (isBlank(group)
+                && (row.heading(GROUP).isPresent() || !earlierGroups.stream().allMatch(OffsetsCsv::isBlank))) {
+            throw new IllegalArgumentException("the group is blank; unmerge the cells, and name the group on every row"
+                    + " (if its id is really empty, put its rows first in a file without a header)");
+        }
+        return group;
+    }
+
+    /** If the groups were in a column with an unknown name, the rows of the other groups would be taken for this one's. */
+    private static String impliedGroup(CsvRow row, String group) {
+        if (!group.isEmpty() && row.hasInIgnoredColumn(group)) {
+            throw new IllegalArgumentException(
+                    "the group's id is in a column that the header does not call group; rename or remove that column");
+        }
+        return group;
     }
 
     private static boolean isBlank(String group) {
         return group.replace('\u00A0', ' ').isBlank();
-    }
-
-    /** Returns the part of an error message that names a wrong separator between the row's last two numbers; empty if there is none. */
-    private static String wrongSeparatorHint(String row) {
-        Matcher found = SEPARATOR.matcher(row);
-        return found.find()
-                ? ", but the separator is " + (found.group(1).equals("\t") ? "a tab" : "'" + found.group(1) + "'")
-                        + " (replace it with a comma)"
-                : "";
-    }
-
-    /** Adds the row's offset to the map. Returns what is wrong with the row, if anything. */
-    private static Optional<String> addOffset(List<String> line, Map<TopicPartition, Long> offsets) {
-        List<String> cells = line.subList(line.size() - 3, line.size());
-        try {
-            TopicPartition partition = new TopicPartition(cells.get(0), Integer.parseInt(cells.get(1)));
-            long offset = Long.parseLong(cells.get(2));
-            if (partition.topic().isEmpty() || partition.partition() < 0 || offset < 0) {
-                return Optional.of("expected a topic name, and a partition and offset of 0 or more");
-            }
-            return offsets.put(partition, offset) == null
-                    ? Optional.empty()
-                    : Optional.of(partition + " is listed twice");
-        } catch (NumberFormatException _) {
-            return Optional.of(
-                    "expected integers for partition and offset, or one header of [group,]topic,partition,offset above all data");
-        }
     }
 
     private static IllegalArgumentException invalidFile(Path file, String why) {

@@ -52,7 +52,7 @@ class OffsetsCsvTest {
         assertThat(OffsetsCsv.read(one, group)).isEqualTo(SEVEN);
         assertThat(OffsetsCsv.read(many, group)).isEqualTo(SEVEN);
         assertThat(OffsetsCsv.read(many)).isEqualTo(Map.of(group, SEVEN, "other", SEVEN));
-        assertThatThrownBy(() -> OffsetsCsv.read(one)).hasMessageContaining("expected group,topic,partition,offset");
+        assertThatThrownBy(() -> OffsetsCsv.read(one)).hasMessageContaining("Expected group,topic,partition,offset");
         assertThatThrownBy(() -> OffsetsCsv.read(many, "typo")).hasMessageContaining("no line for group typo");
     }
 
@@ -60,18 +60,18 @@ class OffsetsCsvTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "group,topic,partition,offset,lag/g,a,0,7,1/g,a,1,7,1 | line 1: the header has too many columns: \"lag\"",
-                "Lag;Topic;Partition;Offset/1;a;0;7/1;a;1;7 | line 1: the header has too many columns: \"Lag\"",
-                "topic,partition,current-offset,new-offset/a,0,7,8 | line 1: the header has too many columns: \"current-offset\", \"new-offset\"",
-                "g,a,0,7,1/g,a,1,7,1 | line 1: column 5 (\"1\") is one too many",
-                "a,0,7,old/a,1,7,old | line 1: column 4 (\"old\") is one too many",
-                "topic,partition,offset/a,0,7,1/a,1,7,1 | line 2: column 4 (\"1\") is one too many"
+                "topic,partition,current-offset,new-offset/a,0,7,8 | line 1: | duplicate column offset: \"current-offset\" and \"new-offset\"",
+                "g,a,0,7,1/g,a,1,7,1 | line 1: | column 5 (\"1\") is one too many",
+                "a,0,7,old/a,1,7,old | line 1: | column 4 (\"old\") is one too many",
+                "topic,partition,offset/a,0,7,1/a,1,7,1 | line 2: | column 4 (\"1\") is one too many",
+                "topic,partition,offset,remarks/a,0,1,200,/a,1,1,300, | line 2: | column 5 (\"\") is one too many"
             })
-    void anExtraColumnIsNamedOnce(String rows, String problem, @TempDir Path directory) throws IOException {
+    void anExtraColumnIsNamedOnce(String rows, String line, String problem, @TempDir Path directory)
+            throws IOException {
         Path file = Files.writeString(directory.resolve("extra.csv"), rows.replace('/', '\n'));
 
         assertThatThrownBy(() -> OffsetsCsv.read(file, "g"))
-                .hasMessageContaining(problem + "; expected ")
+                .hasMessageContainingAll(line, problem + ". Expected ")
                 .hasMessageNotContaining("; line ");
     }
 
@@ -82,6 +82,12 @@ class OffsetsCsvTest {
                 "Topic;NEW-OFFSET;Partition;Group ID\norders;7;0;g",
                 "Offsets 2026,,\nExported,2026-01-02 09:30\ntopic,partition,offset\norders,0,7",
                 "Saved offsets\n\norders,0,7",
+                "Offsets on 1 December 2026\ntopic,partition,offset\norders,0,7",
+                "group,topic,partition,offset,Remarks\ng,orders,0,7,the 5\" disk\nh,orders,0,9,",
+                "Lag;Topic;Partition;Offset\n1;orders;0;7",
+                "GROUP,TOPIC,PARTITION,CURRENT-OFFSET,LOG-END-OFFSET,LAG\ng,orders,0,7,9,2",
+                "g\u00A0,orders\u00A0,0,\u00A07",
+                "orders,0.0,7.0",
                 "orders,0,7,",
                 ",orders,0,7",
                 ",g,orders,,0,7,,",
@@ -114,7 +120,7 @@ class OffsetsCsvTest {
     void aRowThatCouldBeDataIsNeverSkipped(String start, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("a.csv"), start + "\norders,0,7");
 
-        assertThatThrownBy(() -> OffsetsCsv.read(file, "g")).hasMessageContaining("a.csv: line ");
+        assertThatThrownBy(() -> OffsetsCsv.read(file, "g")).hasMessageContaining("a.csv, line ");
     }
 
     @ParameterizedTest
@@ -130,6 +136,37 @@ class OffsetsCsvTest {
 
         assertThatThrownBy(() -> OffsetsCsv.read(file, "g")).hasMessageContaining("line 3: the group is blank");
         assertThatThrownBy(() -> OffsetsCsv.read(file)).hasMessageContaining("line 3: the group is blank");
+    }
+
+    @Test
+    void aRowUnderAHeaderMustNameItsGroup(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.csv"), "group,topic,partition,offset\n,orders,0,42");
+
+        assertThatThrownBy(() -> OffsetsCsv.read(file)).hasMessageContaining("line 2: the group is blank");
+    }
+
+    @Test
+    void aColumnOfGroupsWithAnotherNameIsNotIgnored(@TempDir Path directory) throws IOException {
+        Path file =
+                Files.writeString(directory.resolve("a.csv"), "app,topic,partition,offset\nh,audit,0,1\ng,orders,0,7");
+
+        assertThatThrownBy(() -> OffsetsCsv.read(file, "g"))
+                .hasMessageContaining("line 3: the group's id is in a column");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.23457E+11", "1,200", "42.5"})
+    void anOffsetThatIsNoExactIntegerIsQuoted(String offset, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.csv"), "orders,0,\"" + offset + "\"");
+
+        assertThatThrownBy(() -> OffsetsCsv.read(file, "g"))
+                .hasMessageContaining("line 1: offset is \"" + offset + "\"");
+    }
+
+    @Test
+    void aTopicMayBeNamedLikeANumber(@TempDir Path directory) throws IOException {
+        assertThat(OffsetsCsv.read(Files.writeString(directory.resolve("a.csv"), "g,007,1,200\n")))
+                .isEqualTo(Map.of("g", new ResetTarget.Offsets(Map.of(new TopicPartition("007", 1), 200L))));
     }
 
     @Test
@@ -156,6 +193,7 @@ class OffsetsCsvTest {
                 ",0,1",
                 "orders,0,\"1\"2",
                 "or\"ders,0,1",
+                "bil\"ling,orders,0,1",
                 "orders;0;1,000",
                 "orders;0;1.000",
                 "orders,0,1\norders;1;1",
@@ -169,7 +207,8 @@ class OffsetsCsvTest {
 
         assertThatThrownBy(() -> OffsetsCsv.read(file, "billing"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a.csv: " + (text.isEmpty() ? "it is empty" : "line "));
+                .hasMessageContaining(
+                        text.isEmpty() || text.endsWith("offset") ? "a.csv: it has no offsets" : "a.csv, line ");
     }
 
     @Test
@@ -191,7 +230,8 @@ class OffsetsCsvTest {
     void aLineBreakInAGroupIdDoesNotShiftLineNumbers(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("a.csv"), "\"a\nb\",orders,0,7\rb,orders,0\n");
 
-        assertThatThrownBy(() -> OffsetsCsv.read(file)).hasMessageContaining("a.csv: line 3: expected");
+        assertThatThrownBy(() -> OffsetsCsv.read(file))
+                .hasMessageContaining("a.csv, line 3: \"b,orders,0\" has 3 fields");
     }
 
     @ParameterizedTest
@@ -211,11 +251,16 @@ class OffsetsCsvTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"|", " ", " | "})
-    void aWrongSeparatorIsNamed(String separator, @TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("a.csv"), String.join(separator, "\"orders\"", "0", "7"));
-        String name = "'" + separator.charAt(separator.length() / 2) + "'";
+    void aWrongSeparatorIsShownBesideTheRightOnes(String separator, @TempDir Path directory) throws IOException {
+        String row = String.join(separator, "orders", "0", "7");
+        Path plain = Files.writeString(directory.resolve("a.csv"), row);
+        Path quoted = Files.writeString(directory.resolve("b.csv"), row.replace("orders", "\"orders\""));
 
-        assertThatThrownBy(() -> OffsetsCsv.read(file, "g")).hasMessageContaining("the separator is " + name);
+        assertThatThrownBy(() -> OffsetsCsv.read(plain, "g"))
+                .hasMessageContainingAll("line 1: \"" + row + "\" has 1 field", "commas, semicolons or tabs");
+        assertThatThrownBy(() -> OffsetsCsv.read(quoted, "g"))
+                .hasMessageContainingAll(
+                        "line 1: Unexpected character after closing quote", "commas, semicolons or tabs");
     }
 
     @Test

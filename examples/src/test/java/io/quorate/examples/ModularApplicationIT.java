@@ -46,7 +46,7 @@ class ModularApplicationIT {
             TestCluster.builder().nodes(1).security(Security.saslScram().overTls()));
 
     private static final String DEPENDENCIES =
-            ".*/(kafka-clients|zstd-jni|lz4-java|snappy-java|slf4j-api|jspecify|jackson-core|j2html|resilience4j-[a-z]+)-[0-9.-]+\\.jar";
+            ".*/(kafka-clients|zstd-jni|lz4-java|snappy-java|slf4j-api|jspecify|jackson-core|fastcsv|j2html|resilience4j-[a-z]+)-[0-9.-]+\\.jar";
 
     private static final Map<String, String> SOURCES = Map.of("module-info.java", """
             module shop {

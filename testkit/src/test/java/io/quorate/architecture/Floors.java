@@ -303,6 +303,7 @@ public final class Floors {
                     "io.github.resilience4j..",
                     "org.testcontainers..",
                     "com.fasterxml..",
+                    "de.siegmar..",
                     "j2html..",
                     "eu.maveniverse..",
                     "org.eclipse.aether..",

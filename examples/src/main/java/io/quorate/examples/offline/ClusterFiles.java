@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.offline;
 
-import io.quorate.reassignment.internal.csv.CsvRows;
+import io.quorate.internal.file.CsvTable;
 import io.quorate.reassignment.json.PartitionAssignment;
 import io.quorate.reassignment.json.ReassignmentJsonException;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ final class ClusterFiles {
         requireReadable(option, file);
         try {
             return parser.parse(file);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | CharConversionException e) {
             throw new BadInput(String.valueOf(e.getMessage()));
         }
     }
@@ -68,12 +69,11 @@ final class ClusterFiles {
 
     private List<PlacementBroker> brokers() throws IOException {
         Map<Integer, PlacementBroker> found = new TreeMap<>();
-        CsvRows rows = new CsvRows(racks, "broker,rack");
-        rows.forEach(fields -> {
-            int id = (int) rows.number(fields[0], "broker", Integer.MAX_VALUE);
-            String rack = fields[1];
+        new CsvTable(racks, "broker,rack").forEach(row -> {
+            int id = (int) row.integer("broker", Integer.MAX_VALUE);
+            String rack = row.text("rack");
             if (found.put(id, PlacementBroker.available(id, rack.isEmpty() ? null : rack)) != null) {
-                throw rows.invalidRow("broker " + id + " is listed twice");
+                throw new IllegalArgumentException("broker " + id + " is listed twice");
             }
         });
         if (found.isEmpty()) {
@@ -84,11 +84,10 @@ final class ClusterFiles {
 
     private static PartitionAssignment.Sizes sizes(Path file) throws IOException {
         Map<TopicPartition, Long> found = new HashMap<>();
-        CsvRows rows = new CsvRows(file, "topic,partition,bytes");
-        rows.forEach(fields -> {
-            var partition = new TopicPartition(fields[0], (int) rows.number(fields[1], "partition", Integer.MAX_VALUE));
-            if (found.put(partition, rows.number(fields[2], "bytes", Long.MAX_VALUE / 1_000_000)) != null) {
-                throw rows.invalidRow(partition + " is listed twice");
+        new CsvTable(file, "topic,partition,bytes").forEach(row -> {
+            TopicPartition partition = row.partition();
+            if (found.put(partition, row.integer("bytes", Long.MAX_VALUE / 1_000_000)) != null) {
+                throw new IllegalArgumentException(partition + " is listed twice");
             }
         });
         return (topic, partition) -> found.getOrDefault(new TopicPartition(topic, partition), ReplicaMap.UNKNOWN_SIZE);

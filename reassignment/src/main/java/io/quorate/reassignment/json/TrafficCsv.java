@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.json;
 
+import io.quorate.internal.file.CsvTable;
 import io.quorate.internal.topic.ByPartition;
-import io.quorate.reassignment.internal.csv.CsvRows;
 import io.quorate.reassignment.plan.TrafficRates;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.Writer;
 import java.math.BigDecimal;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -33,7 +33,6 @@ public final class TrafficCsv {
     private static final String COLUMNS = "topic,partition,bytes_in,bytes_out";
     private static final String LIMITATION = "limitation:";
     private static final long MAX_RATE = 1_000_000_000_000_000L;
-    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
     private TrafficCsv() {}
 
@@ -59,9 +58,10 @@ public final class TrafficCsv {
     }
 
     /**
-     * Reads rates from a CSV file, which may have been saved by a spreadsheet. The encoding may be UTF-8 or UTF-16, the separator may be a
-     * comma, semicolon or tab, and numbers may have a decimal point or a decimal comma. The header is optional. A file with a header may
-     * have additional columns, and its columns may be in any order.
+     * Reads rates from a CSV file, which may have been saved by a spreadsheet. The encoding may be UTF-8, or UTF-16 with a byte order
+     * mark. The separator may be a comma, semicolon or tab, and numbers may have a decimal point or a decimal comma. The header is optional.
+     * A file with a header may have additional columns, and its columns may be in any order. A title above the data is skipped, unless it
+     * could be a row.
      *
      * @param file the file
      * @return the rates with their limitations
@@ -71,25 +71,23 @@ public final class TrafficCsv {
      */
     public static TrafficRates read(Path file) throws IOException {
         Map<TopicPartition, TrafficRates.Rate> rates = new HashMap<>();
-        Map<String, String> topics = new HashMap<>();
         List<String> limitations = new ArrayList<>();
-        CsvRows rows = new CsvRows(file, COLUMNS).comments(comment -> {
+        CsvTable table = new CsvTable(file, COLUMNS).comments(comment -> {
             if (comment.startsWith(LIMITATION)) {
                 limitations.add(comment.substring(LIMITATION.length()).strip());
             }
         });
-        rows.forEach(fields -> {
-            if (!TOPIC.matcher(fields[0]).matches()) {
-                throw rows.invalidRow(CsvRows.quoted(fields[0]) + " is not a valid topic name");
-            }
-            var partition = new TopicPartition(topics.computeIfAbsent(fields[0], name -> name), (int)
-                    rows.number(fields[1], "partition", Integer.MAX_VALUE));
-            var rate = new TrafficRates.Rate(
-                    rows.decimal(fields[2], "bytes_in", MAX_RATE), rows.decimal(fields[3], "bytes_out", MAX_RATE));
-            if (rates.put(partition, rate) != null) {
-                throw rows.invalidRow(partition + " is listed twice");
-            }
-        });
+        try {
+            table.forEach(row -> {
+                TopicPartition partition = row.partition();
+                var rate = new TrafficRates.Rate(row.decimal("bytes_in", MAX_RATE), row.decimal("bytes_out", MAX_RATE));
+                if (rates.put(partition, rate) != null) {
+                    throw new IllegalArgumentException(partition + " is listed twice");
+                }
+            });
+        } catch (CharConversionException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
         if (rates.isEmpty() && limitations.isEmpty()) {
             throw new IllegalArgumentException(file + " has no rates. Expected lines of " + COLUMNS);
         }

@@ -43,6 +43,7 @@ class TrafficCsvTest {
     @ValueSource(
             strings = {
                 SAVED,
+                "# limitation: Groups a, b are hidden.\nTopic,Partition,BytesIn,BytesOut\na,2,1234.5,2e10\na,10,0,0",
                 "\uFEFF# limitation: Groups a, b are hidden.,,\r\na,2,1234.5,2E+10\r\na,10,0,0\r\n,,,\r\n",
                 "# limitation: Groups a, b are hidden.;;;\rTopic;Partition;Bytes In;Bytes Out\ra;2;1234,5;2e10\ra;10;0;0",
                 "\"# limitation: Groups a\",\" b are hidden.\",\"\"\n\"a\",\"2\",\"1234,5\",\"2e10\"\na,10.0,0.0,0\n",
@@ -58,7 +59,8 @@ class TrafficCsvTest {
             })
     void readsWhatSpreadsheetsSave(String text) throws IOException {
         assertThat(TrafficCsv.read(Files.writeString(file(), text))).isEqualTo(RATES);
-        assertThat(TrafficCsv.read(Files.writeString(file(), text, StandardCharsets.UTF_16LE)))
+        assertThat(TrafficCsv.read(
+                        Files.writeString(file(), text.replaceFirst("^\uFEFF?", "\uFEFF"), StandardCharsets.UTF_16LE)))
                 .isEqualTo(RATES);
     }
 
@@ -88,6 +90,7 @@ class TrafficCsvTest {
     @Test
     void invalidRowsAreRefusedWithTheirLine() {
         refused("a,0,1,1\n\na,0,2,2\n", ", line 3: a-0 is listed twice");
+        refused("a,0,1,1\ntopic,partition,bytes_in,bytes_out\nz,0,1,1\n", ", line 1: \"a,0,1,1\" could be data");
         refused("a,99999999999,1,1\n", ", line 1: partition is \"99999999999\"");
         refused("a b,0,1,1\n", ", line 1: \"a b\" is not a valid topic name");
         refused("a,0,1,5,2,5\n", ", line 1: \"a,0,1,5,2,5\" has 6 fields; column 5 (\"2\") is one too many");
@@ -106,6 +109,15 @@ class TrafficCsvTest {
                 "topic,partition,out,in\na,0,1,2\n",
                 ", line 1: the header \"topic,partition,out,in\" does not have the expected column names."
                         + " Expected topic,partition,bytes_in,bytes_out");
+    }
+
+    @Test
+    void aFileInAnotherEncodingIsRefusedAsInvalid() throws IOException {
+        Files.writeString(file(), "a,0,1,1\n# Zürich\n", StandardCharsets.ISO_8859_1);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> TrafficCsv.read(file()))
+                .withMessageStartingWith(file() + ", line 2 is not valid UTF-8");
     }
 
     private void refused(String text, String message) {

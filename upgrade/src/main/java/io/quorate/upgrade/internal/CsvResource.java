@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal;
 
-import io.quorate.internal.file.CsvReader;
+import io.quorate.internal.file.CsvRecords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,18 +22,11 @@ public final class CsvResource {
             if (file == null) {
                 throw new IllegalStateException("The jar is incomplete: " + name + " is missing next to " + beside);
             }
-            CsvReader lines = CsvReader.of(new String(file.readAllBytes(), StandardCharsets.UTF_8));
-            List<Map<String, String>> rows = new ArrayList<>();
-            List<String> columnNames = List.of();
-            for (CsvReader.Line line = lines.next(); line != null; line = lines.next()) {
-                List<String> cells = line.fields();
-                if (columnNames.isEmpty()) {
-                    columnNames = cells;
-                } else {
-                    rows.add(cellsByColumn(columnNames, cells));
-                }
-            }
-            return rows;
+            List<List<String>> lines = CsvRecords.readAll(file);
+            return lines.stream()
+                    .skip(1)
+                    .map(cells -> cellsByColumn(lines.getFirst(), cells))
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException("Could not read " + name + " from the jar", e);
         }
