@@ -110,7 +110,7 @@ final class DefaultControllerListener {
                 + declaration(SecurityProtocol.PLAINTEXT)
                 + "That changes no file. Let only the cluster's nodes reach that port with a firewall. Do not declare SSL"
                 + " for such a cluster, because a restarted node could no longer reach the others"
-                + " (docs/one-to-three.md#protect-the-controller-listener).";
+                + " (docs/controller-security.md#protect-the-controller-listener).";
     }
 
     private static String declaration(SecurityProtocol protocol) {

@@ -201,7 +201,7 @@ final class TopologyChecks {
                             + " may change ACLs and configs or delete topics",
                     "For a new cluster, require a login or a certificate on the controller and replication listeners, and"
                             + " name the nodes' principals instead. In a running one, the nodes may depend on that super"
-                            + " user, so follow docs/one-to-three.md#protect-the-controller-listener."));
+                            + " user, so follow docs/controller-security.md#protect-the-controller-listener."));
         }
     }
 

@@ -28,14 +28,14 @@ final class LintRemedies {
     static String afterMove(String fix) {
         return "For a new node, " + fix
                 + "; an existing node would start empty, so first stop it and move all its files"
-                + " to the new place, before any change or command removes its container (docs/manifest-lint.md#moving-data)";
+                + " to the new place, before any change or command removes its container (docs/topology-changes.md#moving-data)";
     }
 
     /** Adds the advice to copy an existing node's data while it runs, for data that may be deleted when the node stops. */
     static String afterDrain(String fix) {
         return "For a new node, " + fix
                 + "; an existing node would start empty, so copy its data to other nodes while it"
-                + " still runs, before any other change (docs/manifest-lint.md#moving-data)";
+                + " still runs, before any other change (docs/topology-changes.md#moving-data)";
     }
 
     /** For properties or variables that take effect once they are renamed. */

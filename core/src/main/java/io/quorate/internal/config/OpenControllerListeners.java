@@ -27,7 +27,7 @@ public final class OpenControllerListeners {
     /** The remedy, without a final period. It is safe for a running cluster, because the guide has the order of the steps. */
     public static final String REMEDY =
             "Let only the cluster's nodes reach that port with a firewall, or require a login there as in"
-                    + " docs/one-to-three.md#protect-the-controller-listener";
+                    + " docs/controller-security.md#protect-the-controller-listener";
 
     private OpenControllerListeners() {}
 

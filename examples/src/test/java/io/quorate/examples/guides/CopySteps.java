@@ -44,20 +44,22 @@ record CopySteps(Guide guide, Hosts hosts, OwnBroker broker) {
     List<ConfigChange> scramToPlain() throws IOException {
         return List.of(
                 ConfigChange.of(
-                        Hosts.parse(
-                                guide.block("properties", "SCRAM-SHA-256,PLAIN").replace("PASSWORD", "admin-made-up")),
+                        Hosts.parse(scramSection()
+                                .block("properties", "SCRAM-SHA-256,PLAIN")
+                                .replace("PASSWORD", "admin-made-up")),
                         Set.of()),
                 ConfigChange.of(Hosts.parse(scramSection().block("properties", "controller.protocol")), Set.of()));
     }
 
-    private Guide scramSection() {
-        return new Guide(guide.text().substring(guide.text().indexOf("## If your controller uses SCRAM")));
+    private Guide scramSection() throws IOException {
+        String page = Guide.of("controller-security").text();
+        return new Guide(page.substring(page.indexOf("## If your controller uses SCRAM")));
     }
 
     /** Follows the three steps of "Protect the controller listener", without TLS. */
     void protectTheControllerListener(int id) throws IOException {
         replace(id, "listener.security.protocol.map", "CONTROLLER:PLAINTEXT", "CONTROLLER:SASL_PLAINTEXT");
-        String lines = guide.block("properties", "sasl.enabled.mechanisms=PLAIN");
+        String lines = Guide.of("controller-security").block("properties", "sasl.enabled.mechanisms=PLAIN");
         edit(id, ConfigChange.of(Hosts.parse(lines.replace("PASSWORD", "controller-made-up")), Set.of()));
         replace(id, "super.users", ";User:ANONYMOUS", "");
     }

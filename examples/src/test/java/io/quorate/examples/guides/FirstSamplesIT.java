@@ -290,7 +290,7 @@ class FirstSamplesIT {
     void accessIsCopiedToANewCluster() throws Exception {
         grantAccessAsPrinted();
         try (TestCluster target = withAuthorizer().nodes(1).start()) {
-            Guide guide = Guide.of("migration");
+            Guide guide = Guide.of("mirroring");
             String sample = guide.blocks("java")
                     .getFirst()
                     .replace("old:9092", cluster.bootstrapServers())

@@ -67,7 +67,8 @@ class OpenControllerIT extends GrowthFixture {
         assertThat(broker.letsStrangerCreateAcls(1, withoutCertificate)).isTrue();
         assertWarns(true);
 
-        steps.edit(1, ConfigChange.of(Hosts.parse(guide.block("properties", "ssl.client.auth")), Set.of()));
+        String line = Guide.of("controller-security").block("properties", "ssl.client.auth");
+        steps.edit(1, ConfigChange.of(Hosts.parse(line), Set.of()));
         steps.replace(1, "super.users", "User:ANONYMOUS", "User:CN=node");
         restartByHand();
         assertThat(broker.letsStrangerCreateAcls(1, withoutCertificate)).isFalse();

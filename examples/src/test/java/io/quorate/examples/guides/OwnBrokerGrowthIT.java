@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(900)
 @Tag("full")
 class OwnBrokerGrowthIT extends GrowthFixture {
-    private static final String SCRAM_REMEDY = "one-to-three.md#if-your-controller-uses-scram";
+    private static final String SCRAM_REMEDY = "controller-security.md#if-your-controller-uses-scram";
 
     private final List<String> ledger = new ArrayList<>();
     private OwnBroker broker;

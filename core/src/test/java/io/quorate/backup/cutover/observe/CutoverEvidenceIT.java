@@ -58,7 +58,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows {@code migration.md} with a real MirrorMaker, and compares each verdict of the check with what plain consumers read. The counts
+ * Follows {@code mirroring.md} with a real MirrorMaker, and compares each verdict of the check with what plain consumers read. The counts
  * are written to {@code core/target/cutover-evidence-it.txt}; {@code -Dquorate.seed=NUMBER} chooses other records and offsets.
  */
 @Tag("full")
