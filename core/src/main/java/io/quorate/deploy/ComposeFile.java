@@ -26,6 +26,9 @@ import java.util.stream.Collectors;
  *
  * <p>A controller that loses both volumes is a founder again. So after the first start, replace the files as {@link StorageFormat}
  * describes, and recreate the containers one at a time. After {@code docker compose down -v}, a dynamic quorum then needs the founding files.
+ *
+ * <p>Each node needs its own internal host, which names its service. Each broker needs its own published port, because only one container
+ * can publish a port.
  */
 public final class ComposeFile {
     private static final String CONFIG = "/etc/quorate/server.properties";

@@ -34,6 +34,22 @@ import java.util.regex.Pattern;
  *
  * <p>The pods meet the Pod Security Standard "restricted". They declare a CPU request, a memory request and a memory limit, which a
  * ResourceQuota may require. If the namespace has a quota on {@code limits.cpu}, also call {@link Builder#milliCpuLimit(int)}.
+ *
+ * <p><b>Limits.</b> The first two also apply to Compose files.
+ *
+ * <ul>
+ *   <li>A container refuses to start, and logs the key, if a file, key or variable of Kafka's own config providers is missing or not
+ *       allowed. That check needs {@code awk} in the image, and skips other providers and paths that are not ASCII. Stores of type
+ *       {@code PEM} get no password.
+ *   <li>Only log dirs get volumes, so the files are refused if {@code metadata.log.dir} is not also a log dir of each node.
+ *   <li>There is no liveness probe, which would kill a broker during log recovery.
+ *   <li>A StatefulSet's name consists of the cluster's name, the role and the rack, and may have 52 characters. Leave room for the suffix
+ *       of a node that you add later, such as {@code -id14}.
+ *   <li>Give the pods of one StatefulSet the same ports, because its probes and the Services use those of its first node.
+ *   <li>Pods without a rack are spread over the zones by role.
+ *   <li>The gate of a combined node sees only the topics that its principal may describe, and lets the node start if the brokers refuse to
+ *       answer. Dedicated brokers have no gate.
+ * </ul>
  */
 public final class KubernetesManifests {
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?");

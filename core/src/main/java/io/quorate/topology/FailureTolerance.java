@@ -33,6 +33,13 @@ import java.util.TreeSet;
  * those of {@link ClusterTopology#changeFrom}. A static quorum has no such protection. With either kind, the gate in generated Kubernetes
  * manifests and Compose files keeps an empty controller down until it can join without harm. With Compose, that holds only while the
  * controller keeps the second volume with its mark.
+ *
+ * <p>If some brokers have no rack, KRaft treats them as one more rack. They may really be in any rack, so the answer then assumes no
+ * spread, and counts them as lost with each rack.
+ *
+ * <p>Kafka does not report the rack of a dedicated controller. For the topology of a running cluster, the table therefore says
+ * {@code unknown} where the quorum depends on it, while {@code after(...)} and {@code rows()} assume that those controllers are outside the
+ * lost rack. Declare the topology with their racks to get the full answer.
  */
 public final class FailureTolerance {
     private static final int MAX_LOST_BROKERS_IN_TABLE = 3;

@@ -125,6 +125,9 @@ public final class Upgrades {
      * <p>When a wait begins, the {@link #listener} receives an {@link io.quorate.upgrade.progress.UpgradeEvent.Holding} whose {@code why()}
      * begins with "approval of". The listener may approve or abort the run.
      *
+     * <p>A listener may take minutes to decide, or ask a person, but {@code progress()} blocks until it returns. If the listener throws,
+     * the exception is logged and the run goes on waiting.
+     *
      * @return a copy with this setting
      */
     public Upgrades awaitApproval() {
@@ -329,6 +332,8 @@ public final class Upgrades {
      * <p><b>Without a quorum,</b> the run itself and the rollback restore any setting of a dedicated controller, and the connection and
      * security settings of a combined node. If only the release of a dedicated controller was changed, only the rollback restores it.
      * Anything else on a combined node, and a controller without persistent storage, must be restored by hand.
+     *
+     * <p>To roll back a run other than the latest without a quorum, name each controller with {@code controller(id)} in the request.
      *
      * @param plan the plan to roll back
      * @return the run, which continues in a background thread

@@ -77,6 +77,12 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>If a share group's saved offset has expired, the group resumes at the log start, and the plan warns. In a copy that keeps more
  * records, the group then repeats finished jobs.
+ *
+ * <p>A group that has moved beyond the end of the log is refused, because it may skip records, so reset it. A saved offset beyond the end
+ * of the log only causes a warning. Without a valid commit, consumers start according to {@code auto.offset.reset}. Before Kafka 2.8,
+ * committing an exact offset needs consent, because topics have no ids to show whether they were recreated.
+ *
+ * <p>On a target without topics, only configs that could lock you out, and some ACLs for CIDR ranges, need consent.
  */
 public final class ClusterRestore {
     private final AdminCalls calls;

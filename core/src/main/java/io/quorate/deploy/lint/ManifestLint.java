@@ -51,6 +51,27 @@ import java.util.OptionalInt;
  * applies only if Compose publishes the port of at least one listener in the cluster, and the affected broker has no other listener that is
  * reachable from the host. The check is skipped if the broker uses host networking, if its ports come from variables, or if another service
  * publishes the port.
+ *
+ * <p>A container counts as Kafka if it has variables such as {@code KAFKA_PROCESS_ROLES}, or a known image: Apache's, Confluent's,
+ * Bitnami's, Strimzi's, Debezium's, Ubuntu's, {@code wurstmeister/kafka} or {@code fast-data-dev}. An unknown image is accepted if its
+ * command starts Kafka from a properties file that was read. Redpanda is not read. A Compose file includes what it {@code extends}, and its
+ * {@code .env}. A name such as {@code env_file: kafka.env} is resolved beside the file that refers to it. A file elsewhere is used only if
+ * no other has that suffix, and it is not beside another Compose file.
+ *
+ * <ul>
+ *   <li>K02: the kubelet expands only {@code $(NAME)} in {@code env}. {@code $HOSTNAME}, {@code $(hostname -f)} and arithmetic need a
+ *       shell, so export such a value in a start script. {@code $(NAME)} is unknown if an {@code envFrom} source that was not read may
+ *       define it.
+ *   <li>K17 and K18: each log dir and {@code metadata.log.dir} must be on a mount that the next container finds again. An anonymous Compose
+ *       volume is not, and a claim counts only if Kafka's container mounts it. A Deployment passes only with one replica, the strategy
+ *       {@code Recreate} and a named claim.
+ *   <li>K33 applies only to the official ZooKeeper image, Confluent's and Bitnami's, and not to a service with its own command,
+ *       {@code env_file} or mounted configuration.
+ *   <li>A lone properties file is not checked for missing keys, because {@code --override} can add any of them. A number is out of range
+ *       only if every Kafka release refuses it, so {@code log.segment.bytes=1024} passes.
+ *   <li>The linter misses an inter-broker listener that is not advertised, and mistakes in a dedicated controller's
+ *       {@code advertised.listeners}.
+ * </ul>
  */
 public final class ManifestLint {
     /** Some editors write a byte order mark, and some decoders leave it in the text. */

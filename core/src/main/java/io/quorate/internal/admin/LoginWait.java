@@ -31,6 +31,22 @@ import org.jspecify.annotations.Nullable;
  * makes its calls through {@link #repeatingProxy} or {@link #repeatWhileLoginFails}, which block and try again for up to five minutes.
  * Without this class, a run would take its own expired credentials for a fault of the cluster, and cancel moves or revert sound brokers. A
  * run that has given up once does not wait again. Thread-safe.
+ *
+ * <p>New code must follow three rules:
+ *
+ * <ul>
+ *   <li><b>Its proxy repeats every method of a gateway that is not exempted by name, including writes.</b> A write that depends on a recent
+ *       check, such as {@code unregister}, belongs in {@code NOT_REPEATED}. A move then repeats its whole poll, and a roll ends.
+ *       {@code RepeatedCallsTest} fails for a method that nobody has classified.
+ *   <li><b>The kind {@code LOGIN_FAILED} of a problem decides whether a run waits or reverts.</b> A message alone loses it, so pass on the
+ *       {@code Problem}. {@code HeldClaim} drops it on purpose for the claims under a lost one.
+ *   <li><b>{@code LoginWait.failedLoginIn} finds no failure in a type that it does not know</b>, so teach it each new return type that can
+ *       carry one. Any call may have waited, so code that combines several reads before it stops a node compares {@code pauseCount()}, and
+ *       reads again.
+ * </ul>
+ *
+ * <p>The periods of {@code LoginBackoff} begin just before the attempts of this class, so change both together. A decision about a
+ * restarted broker, and a request to stop a move, call {@code AdminClients.requireFreshLoginAnswer} first.
  */
 public final class LoginWait {
     /** The pauses between the seven attempts, five minutes in all. The attempts are few, because they can lock a directory account. */

@@ -31,6 +31,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A topic's description has the defaults of the broker that answers, and {@code Admin} cannot address that request. But it prefers a
  * broker to which it has an idle connection. So each broker gets a short-lived client that connects to no other.
+ *
+ * <p>An answer is discarded if the client's metrics show that it has used another broker.
+ *
+ * <ul>
+ *   <li>The brokers are asked concurrently, for at most 5 s, the call timeout, or a quarter of the caller's remaining time.
+ *   <li>A declaration also asks them before it adds partitions to a topic that inherits {@code cleanup.policy}, because any of them may
+ *       compact it. A start-up check with nothing to change asks no broker.
+ *   <li>The answers only add risks. A plan's facts keep the value of the broker that described the topic first, so stored tickets mean the
+ *       same.
+ *   <li>A silent broker leaves a warning, because applications must be able to start during a restart. So does an application's own
+ *       {@code Admin}, whose settings are unknown, unless it may read the brokers' configs.
+ * </ul>
  */
 public final class TopicDefaultsReader {
     private static final Logger LOG = LoggerFactory.getLogger(TopicDefaultsReader.class);

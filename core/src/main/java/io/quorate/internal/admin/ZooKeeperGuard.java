@@ -28,6 +28,23 @@ import org.apache.kafka.common.errors.TimeoutException;
  * a broker without a free handler serves nobody. So such requests go one at a time, and end before Kafka's client would resend them. After
  * one has had no response, no further one is sent until the {@link ZooKeeperProbe} allows it. That one request and the probes are then all
  * that the connection holds.
+ *
+ * <p>A request that waits for a frozen or dead broker makes other threads' guarded requests wait too, within their timeouts. Each further
+ * connection has a guard of its own, such as that of a {@code TopicJournal} or a canary topic, or of a monitor that has replaced its
+ * client. KRaft is recognized from Kafka 3.3.
+ *
+ * <p>A new call must declare {@code readsZooKeeper} or {@code writesZooKeeper}. Writes never use the probe's client, which has no timeouts
+ * and could send them after their deadline. During a migration or after a rollback, a connection may take the cluster for KRaft, and is
+ * unguarded until a broker with ZooKeeper answers its {@code ApiVersions} request.
+ *
+ * <p>The probe repeats the connection's last successful read of topic configs, quotas or users. Without one, it uses a harmless counterpart
+ * of the write:
+ *
+ * <ul>
+ *   <li>For ACLs, it reads SCRAM users. That fails at once before Kafka 2.7, so each resend holds a handler.
+ *   <li>For deleting a topic, it reads its configs, which fails likewise without {@code DESCRIBE_CONFIGS}.
+ *   <li>For creating or growing topics, it validates the request. All those probes hold handlers of the controller.
+ * </ul>
  */
 final class ZooKeeperGuard {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);

@@ -100,7 +100,7 @@
  * </ol>
  *
  * <p>Around reads and writes alike, a reassignment or upgrade has a {@link LoginWait}. After a failed login, it repeats a call of the run's
- * gateway up to six times in five minutes. That includes some writes, without a new read (ADR 16, "The wait for a login").
+ * gateway up to six times in five minutes. That includes some writes, without a new read (see its rules).
  *
  * <h2>3. The remaining classes</h2>
  *
@@ -144,6 +144,25 @@
  *   <li>No gateway method is repeated after a failed login unless somebody has classified it: {@code RepeatedCallsTest}.
  *   <li>No other package of the library calls {@code Admin}, and only {@link KafkaClients} creates clients: the ArchUnit rules in
  *       {@code Floors}.
+ * </ul>
+ *
+ * <p><b>Further behaviour of Kafka that this package works around:</b>
+ *
+ * <ul>
+ *   <li>{@code Admin} repeats the lookup of a leaderless partition or an offline coordinator without a pause, so such a key fails unsent. A
+ *       leader that is the only in-sync replica is pinged, because it may be dead and not yet fenced. A topic that loses its leader during
+ *       a call still causes a burst of lookups, and so does an offline coordinator whose topic the principal may not describe.
+ *   <li>Before OffsetFetch 8, a call for many groups times out, so each group gets its own call, 16 at a time.
+ *   <li>{@code validateOnly} spends mutation quota, so topics are created without validation. A restore still validates, because it writes
+ *       nothing if a step would be rejected.
+ *   <li>Quotas match the whole {@code client.id}, so a stated id is kept. Clients with one id replace each other's MBeans, so the JMX
+ *       reporter is left out.
+ *   <li>{@code electLeaders}, {@code deleteAcls} and {@code listGroups} put errors into a successful result. They become failures.
+ *   <li>With ZooKeeper, {@code electLeaders} keeps calling a former controller. After {@code NOT_CONTROLLER}, listing one reassignment
+ *       makes {@code Admin} find the new one.
+ *   <li>A client waits {@code request.timeout.ms} for a frozen bootstrap broker, and on a busy machine often starts waiting again. Our
+ *       clients get a short one, and a {@code metadata.recovery.rebootstrap.trigger.ms} of 1.9 times that.
+ *   <li>Only the reads after a slow one are hedged, because hedging all would double the requests to an overloaded cluster.
  * </ul>
  */
 @NullMarked

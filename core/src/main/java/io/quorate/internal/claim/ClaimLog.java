@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It keeps the latest record of each key in memory, and keeps its consumer, so that a read fetches only what is new. An outdated view
  * could give a claim two holders. So each read checks that the log still has the last record read, and the consumer is replaced when the
- * leader changes. ADR 18 lists the hazards.
+ * leader changes. The package's description lists the hazards.
  *
  * <p>Failures are {@code KafkaException}s. Thread-safe.
  */

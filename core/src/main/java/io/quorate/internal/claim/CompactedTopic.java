@@ -46,8 +46,8 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
     private static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
 
     /**
-     * The configs that are set on the topic itself, so that they do not follow the brokers' defaults. The safety argument of ADR 18 assumes
-     * them: acknowledged records survive, expiry is measured by the leader's clock, and compaction spares recent records.
+     * The configs that are set on the topic itself, so that they do not follow the brokers' defaults. The package's safety argument
+     * assumes them: acknowledged records survive, expiry is measured by the leader's clock, and compaction spares recent records.
      */
     private static final Map<String, String> PINNED_CONFIGS = Map.of(
             UNCLEAN_ELECTION, "false", "message.timestamp.type", "LogAppendTime", "min.compaction.lag.ms", "600000");

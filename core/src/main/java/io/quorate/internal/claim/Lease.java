@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * <li>the current term has not ended.
  * </ol>
  *
- * <p>Otherwise the claim is refused, or lost for good. ADR 18 has the safety argument. The lease always uses the system's clock, because
- * the brokers' timestamps decide on expiry. Thread-safe.
+ * <p>Otherwise the claim is refused, or lost for good. The package's description has the safety argument. The lease always uses the
+ * system's clock, because the brokers' timestamps decide on expiry. Thread-safe.
  */
 public final class Lease implements AutoCloseable {
     public static final Duration DEFAULT_EXPIRY = Duration.ofSeconds(30);

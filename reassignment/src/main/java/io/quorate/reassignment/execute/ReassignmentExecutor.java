@@ -113,7 +113,7 @@ import org.apache.kafka.common.KafkaException;
  * <p>Without a journal, a run does not remove throttles that earlier runs or other tools have left behind. The result lists such throttles
  * if they apply to the run's brokers, or to reassignments that were in progress when the run started.
  *
- * <p>A run handles the following cases by itself. {@code docs/failure-table.md} has the others.
+ * <p>{@code docs/failure-table.md} has the common failures. A run handles the following cases by itself:
  *
  * <ul>
  *   <li>It replaces two replicas of a partition in one step if both brokers are cordoned, or if both are lost and the goal names them.
@@ -131,6 +131,38 @@ import org.apache.kafka.common.KafkaException;
  *       Kafka 4.4, it does so once its cordons are lifted.
  *   <li>If a broker still shows the replicas from before the move during a rollback, the run believes them only after 10 s without a
  *       change.
+ * </ul>
+ *
+ * <p><b>Rarer faults of brokers and disks:</b>
+ *
+ * <ul>
+ *   <li>Another destination must keep the records, racks, replica limits and disk space of the plan. If a new broker dies and its share
+ *       goes elsewhere, the run ends {@code INCOMPLETE}.
+ *   <li>If a throttled or cordoned broker is down, the run reports it, and restores the setting on its return.
+ *   <li>Up to Kafka 4.2, a move waits for a kept replica that is down. A removal that waits for such a broker is rolled back when the run
+ *       ends or is cancelled.
+ *   <li>If all replicas of a partition are on dead brokers or disks, the run reports the move as impossible, and finishes the rest.
+ *   <li>If a step or election would hand the lead to a broker that deletes records, the run chooses another step, or halts. A rollback
+ *       skips that move or election, names it, and finishes the rest.
+ *   <li>While other partitions are below min ISR, no new move starts, unless dead brokers or disks are the cause.
+ *   <li>A copy that no longer fits on its disk is rerouted or waits, at most three times, or once between log dirs before Kafka 4.2.
+ *   <li>If the planned log dir of a new replica fails or is cordoned before its copy starts, the run uses another of that broker, and says
+ *       so. An {@code ExplicitTarget} that names a failed one then ends {@code INCOMPLETE}.
+ *   <li>After an internal error, the run restores the throttle, and ends {@code FAILED}.
+ * </ul>
+ *
+ * <p><b>Other clients, and stopping:</b>
+ *
+ * <ul>
+ *   <li>A reassignment that is a step of the plan, and already runs when the run starts, becomes the run's own. If another client's
+ *       reassignment cannot end, the run ends {@code INCOMPLETE} after the stall timeout.
+ *   <li>A partition whose replicas changed after the plan is left alone, unless it ends up outside the brokers of {@code MoveTopics}. A
+ *       cancelled run leaves it alone too, and ends {@code INCOMPLETE}.
+ *   <li>A deleted topic is skipped. A recreated one makes the run {@code INCOMPLETE}, or is moved if its broker is being emptied.
+ *   <li>Of two throttled runs that start together on the same brokers in one process, one waits. Runs of different processes see each other
+ *       only while they copy, or through a shared journal or claims.
+ *   <li>A decommission that does not complete, or covers only some topics, uncordons the broker.
+ *   <li>A run that loses its claim stops before its next write, and leaves the rest to a resumed run.
  * </ul>
  */
 public final class ReassignmentExecutor {

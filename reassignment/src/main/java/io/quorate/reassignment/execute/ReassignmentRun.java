@@ -66,6 +66,14 @@ import org.slf4j.LoggerFactory;
  * leave, move the replicas ({@link MoveLoop}), elect leaders, move replicas between log dirs, check the goal, and clean up. A cancellation
  * rolls the moves back instead. {@code ReassignmentExecutor} prepares it. It runs on a thread of its own, or as a step of a
  * {@code DurabilityRun}.
+ *
+ * <p>Each of these packages uses only those after it: {@code execute} (the order of a run's phases), {@code internal.steps} (what a
+ * durability step has left to do), {@code internal.ending} (how a run ends), {@code internal.run} (polling and requests),
+ * {@code internal.admission} (what may start now) and {@code internal.moves} (how far each move is).
+ *
+ * <p>A move that amends the plan is stored as a further {@code PlannedMoves} record. The throttle, the window and the limits are in the
+ * stored plan's field {@code rates}, and later changes in phases that begin with {@code rates=}. A replaced plan ends at once, and its
+ * successor takes over the cleanup that no result has reported yet.
  */
 final class ReassignmentRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReassignmentRun.class);

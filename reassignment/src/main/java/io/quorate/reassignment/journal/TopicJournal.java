@@ -43,6 +43,10 @@ import org.slf4j.LoggerFactory;
  * brokers, the topic gets one replica per broker. The topic's {@code min.insync.replicas} is one less than its replication factor, but at
  * least 1. Unclean leader election is disabled. A durability run creates the topic as its policy asks, if these values do not meet it.
  * Thread-safe.
+ *
+ * <p>To keep journals in different topics independent, allow {@code WRITE} on transactional ids with the prefix
+ * {@code quorate-reassignment-}. The journal creates {@code __transaction_state} if it is missing. Without {@code CREATE} on that topic, it
+ * gets the brokers' defaults, so plan again after a durability run.
  */
 public final class TopicJournal implements ReassignmentJournal {
     private static final Logger LOGGER = LoggerFactory.getLogger(TopicJournal.class);

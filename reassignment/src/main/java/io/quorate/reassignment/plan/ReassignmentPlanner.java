@@ -81,6 +81,19 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>A plan suggests a throttle of 50 MB/s, or 1.5 times the replication factor times the write rate of the moving partitions, if that is
  * more. The planner does not know your network.
+ *
+ * <p>Leaders may change as follows:
+ *
+ * <ul>
+ *   <li>{@code AddBrokers} and {@code BalanceLeaders} may change any leader, and {@code Rebalance} and {@code MoveTopics} any in scope.
+ *   <li>{@code Decommission}, {@code RepairRacks}, {@code RepairLogDirs}, {@code RelieveBrokers} and {@code RelieveDisks} may change those
+ *       of partitions with a replica that must move, even if no better broker is found for the replica.
+ *   <li>{@code ChangeReplicationFactor} and {@code ReplaceBroker} keep each leader whose replica stays.
+ *   <li>{@code EvacuateLeadership} changes partitions whose preferred or current leader is a named broker.
+ * </ul>
+ *
+ * <p>A <b>lower replication factor</b> removes offline and out-of-sync followers first. If that could remove the only complete replica of
+ * an offline partition, the plan is refused: start its brokers, or pin the partition.
  */
 public final class ReassignmentPlanner {
     private ReassignmentPlanner() {}

@@ -57,6 +57,9 @@ import org.apache.kafka.common.config.ConfigResource;
  * <p>The migration decides what to do next based on the state that the nodes report. You can therefore continue a migration that was
  * started with another tool. After a crash, repeat the same call to resume the migration. If ZooKeeper or the controllers belong to another
  * cluster, the run ends as {@link Outcome#BLOCKED} before it changes anything. Thread-safe.
+ *
+ * <p>A controller that has lost SCRAM users erases them from ZooKeeper when it becomes active. So until the finalization, the plan gives
+ * the controllers {@code metadata.log.max.snapshot.interval.ms=60000}, unless the request has a {@code controllerSetting} for that key.
  */
 public final class ZooKeeperMigration {
     private final Duration callTimeout;
@@ -123,6 +126,9 @@ public final class ZooKeeperMigration {
      *
      * <p>With {@code awaitApproval()}, the run also waits for an approval before the restart that starts the copy of the metadata.
      *
+     * <p>Once the quorum is in charge, a broker that fails is not reverted to ZooKeeper mode, because it could not rejoin in that mode. Fix
+     * the broker and call this method again, or roll back.
+     *
      * @param plan the plan to run. After a crash, pass the same plan or a new plan
      * @return the run, which continues in a background thread
      * @throws RefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed
@@ -188,6 +194,10 @@ public final class ZooKeeperMigration {
      * <p>If no broker runs, the rollback first compares the retention of the cluster and of the plan's topics with ZooKeeper, and is
      * blocked if they differ. The brokers may miss any other dropped change until the sync that follows. Without the controllers, Kafka
      * does not reveal changes other than topics and partitions that had not reached ZooKeeper. No broker has applied those in phase 3.
+     *
+     * <p>The rollback aligns the partition epochs in ZooKeeper with those of KRaft, and tests the result on the temporary topic
+     * {@code quorate-roll-call}. Meanwhile ISRs cannot change, and some consumers may stall. If this step ends as {@code BLOCKED}, call
+     * this method again.
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread

@@ -444,6 +444,16 @@ public interface BrokerLifecycle {
      * that a wrapper may set, or a file that a wrapper or the unit may provide to a stopped node. It checks no reference if there is a
      * {@code TEMPLATE}, or with {@code script=5}.
      *
+     * <p>{@code quorate-node} requires the following:
+     *
+     * <ul>
+     *   <li>{@code DirectoryConfigProvider}: the unit's user can read the file, and its directory is within {@code allowed.paths}, also
+     *       after following symlinks.
+     *   <li>{@code FileConfigProvider}: the same holds for the file, and it has the key.
+     *   <li>{@code EnvVarConfigProvider}: the unit's environment has the variable, and {@code allowlist.pattern} matches its name.
+     *   <li>A JAAS configuration or a password refers only to providers that {@code config.providers} loads.
+     * </ul>
+     *
      * @param nodeId the node id
      * @param change the change that the node will have got by then; it may hold secrets
      * @return for each config key with such a reference, the reason as a clause without any secret. Add a {@link Gap} for each reference that

@@ -182,6 +182,24 @@ public final class CommandLifecycle implements BrokerLifecycle {
      * or with another node id. A host that does not answer is not taken for one with an old script. No override lifts the refusal of an old
      * script, and a new script takes over the state of the old one.
      *
+     * <p><b>Connection.</b> {@code ssh} gives up connecting after 10 s. Settings are sent on standard input, never as arguments. For two
+     * nodes on one host, use wrappers that set {@code QUORATE_NODE_CONF}, and commands of your own.
+     *
+     * <p><b>Supported units.</b> The script takes the release, the configuration file and the {@code --override} arguments from Kafka's
+     * JVM. It supports shell wrappers, {@code Type=forking}, {@code Restart=on-failure}, and hosts with only a JRE. Units that stop with
+     * Kafka ({@code Requires=}, {@code BindsTo=}, {@code PartOf=}) are started again. The plan is blocked if a changed setting would have
+     * no effect, or if the unit allows no controlled shutdown of this node alone: {@code -Xrs}, {@code KillMode=mixed} with a wrapper and
+     * {@code Restart=}, or an {@code ExecStop} for all nodes. A wrapper script that bypasses the symlink blocks the run only after its
+     * node's restart.
+     *
+     * <p><b>Secrets.</b> The script adds no secret to a file that every user can read. A secret is a JAAS configuration with credentials,
+     * or a key that ends in a word such as {@code password}, {@code passphrase}, {@code secret}, {@code token} or {@code .key}.
+     *
+     * <p>The files {@code .last-written*} beside the saved copies tell the run's changes from later edits.
+     *
+     * <p><b>Pending edits</b> cannot be read if there is a {@code TEMPLATE}, a config provider, a variable in an argument, a key that a
+     * wrapper sets, or a unit that needs {@code daemon-reload}. The plan then has a note, and the result lists them as unverified.
+     *
      * @param hosts the host of each node id
      * @return the builder
      * @throws IllegalArgumentException if a host is invalid

@@ -23,6 +23,9 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Without the probe, neither fault shows until a restarted follower fails to rejoin. Each broker leads one partition of the probe topic.
  * The probe takes the follower out of that partition's ISR in ZooKeeper, and the leader must add it again.
+ *
+ * <p>The probe is not available during the copy of the metadata, because the quorum ignores znodes, so there the run ends as
+ * {@code BLOCKED} with the remedy. Only that case is reproduced on real brokers; a stuck broker in a failback is simulated.
  */
 final class IsrProbe {
     /**

@@ -74,6 +74,24 @@ import org.jspecify.annotations.Nullable;
  *   <li>A webhook supplies it through {@code envFrom}.
  *   <li>A webhook overwrites a variable of the template, and the template has changed since the pod was created.
  * </ul>
+ *
+ * <p>A lifecycle that wraps this one must forward {@code recordRelease} and {@code recordPreviousRelease}.
+ *
+ * <p>If an unchanged value looks like an edit, put it into the template instead of consenting to {@code DATA_LOSS}. A run reads no Secret
+ * to resolve a pod's references to config providers, so its result lists them as unverified.
+ *
+ * <p>Pods of another cluster are noticed only after the first restart, unless they run Kafka 3.7 or newer and name their id in
+ * {@code CLUSTER_ID} or {@code --cluster-id}. JMX is not read, so a plan cannot name old clients.
+ *
+ * <p>A run also stores these annotations on the StatefulSet:
+ *
+ * <ul>
+ *   <li>{@code quorate.io/kept-settings}: the five newest copies of the variables, for reverts, without secrets.
+ *   <li>{@code quorate.io/found-releases}: the releases of images whose tags do not tell them.
+ *   <li>{@code quorate.io/former-image}: the image that a rollback restores.
+ *   <li>{@code quorate.io/provisional-image}: the only image that a corrected {@code image(...)} replaces. Without this annotation, roll
+ *       back and remove {@code quorate.io/former-image} before you start again.
+ * </ul>
  */
 public final class KubernetesLifecycle implements BrokerLifecycle {
     static final String OWNER = "quorate.io/upgrade-owner";
