@@ -108,13 +108,17 @@ class ReadmeTest {
     @Test
     void theOnCallGuideShowsTheCodeThatIsRun() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/quorate/examples/OnCallGuide.java"));
+        // The page takes this variable from the index, and each method declares it.
+        String index = Files.readString(Path.of("../docs/README.md")).replaceAll("\\s", "");
+        int start = index.indexOf("Reassignmentsmoves=");
+        String moves = index.substring(start, index.indexOf(';', start) + 1);
 
         assertThat(Pattern.compile("```java\n(?!import)(.*?)```", Pattern.DOTALL)
                         .matcher(Files.readString(Path.of("../docs/on-call.md")))
                         .results()
                         .map(block -> "{" + block.group(1).replaceAll("\\s", "") + "}"))
                 .hasSize(14)
-                .allMatch(source.replaceAll("\\s|target/", "")::contains);
+                .allMatch(source.replaceAll("\\s|target/", "").replace(moves, "")::contains);
     }
 
     @Test
