@@ -189,7 +189,7 @@ final class ClusterReading {
                 warnings.add(new PlanWarning(PlanWarning.Kind.RECEIVER_SETTINGS, found.describe()));
             }
         }
-        problems.addAll(KafkaBugWarnings.refusalsForPlan(plan, state, request.dataLossAllowedOn()));
+        problems.addAll(KafkaBugWarnings.refusalsForPlan(plan, state, request.unsafeLogDirMovesAllowedOn()));
         if (problems.isEmpty()) {
             warnings.addAll(KafkaBugWarnings.warningsForPlan(plan, state));
             StrayReplicas.warningForMoves(plan.moves(), state).ifPresent(warnings::add);

@@ -87,6 +87,9 @@ final class MoveFacts {
                 .addTerms(request.dataLossAllowedOn().stream()
                         .map(node -> "data loss on broker " + node)
                         .toList())
+                .addTerms(request.unsafeLogDirMovesAllowedOn().stream()
+                        .map(node -> "unsafe log dir moves on broker " + node)
+                        .toList())
                 .addTerms(request.keepsDisk() ? List.of("the disk stays") : List.of())
                 .addTerms(List.of(
                         "racks " + request.racks().name(), "excluded brokers " + new TreeSet<>(request.excluded())))

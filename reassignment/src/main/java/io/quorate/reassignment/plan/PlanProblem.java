@@ -31,7 +31,7 @@ public sealed interface PlanProblem extends Problem {
      *
      * @param broker the node id
      * @param reason the cause and the remedy
-     * @param kind {@code NEEDS_CONSENT} if the broker would delete records, which {@code allowDataLossOn} accepts; otherwise {@code INVALID}
+     * @param kind {@code NEEDS_CONSENT} if the broker may lose records, and the request can accept that; otherwise {@code INVALID}
      */
     record UnusableBroker(int broker, String reason, Kind kind) implements PlanProblem {
         /**

@@ -33,6 +33,7 @@ public final class ReassignmentRequest {
     private final PartitionFilter pinned;
     private final Set<Integer> excluded;
     private final Set<Integer> dataLossAllowedOn;
+    private final Set<Integer> unsafeLogDirMovesAllowedOn;
     private final boolean keepsDisk;
     private final Map<Integer, Double> capacities;
     private final Limits limits;
@@ -50,6 +51,8 @@ public final class ReassignmentRequest {
         this.excluded = Collections.unmodifiableSet(new TreeSet<>(builder.excluded));
         this.dataLossAllowedOn = Collections.unmodifiableSet(new TreeSet<>(builder.dataLossAllowedOn));
         this.capacities = Collections.unmodifiableMap(new TreeMap<>(builder.capacities));
+        this.unsafeLogDirMovesAllowedOn =
+                Collections.unmodifiableSet(new TreeSet<>(builder.unsafeLogDirMovesAllowedOn));
         this.keepsDisk = builder.keepsDisk;
         this.limits = builder.limits();
         this.strategy = builder.strategy;
@@ -173,6 +176,11 @@ public final class ReassignmentRequest {
         return dataLossAllowedOn;
     }
 
+    /** {@return the brokers that may risk records in a move between log dirs, as set by {@link Builder#allowUnsafeLogDirMovesOn}} */
+    public Set<Integer> unsafeLogDirMovesAllowedOn() {
+        return unsafeLogDirMovesAllowedOn;
+    }
+
     /** {@return whether the disk of an emptied log dir stays in use, as set by {@link Builder#keepDisk}} */
     public boolean keepsDisk() {
         return keepsDisk;
@@ -227,7 +235,8 @@ public final class ReassignmentRequest {
 
     private List<?> values() {
         return List.of(
-                List.of(goal, filtered ? List.of(scope) : List.of(), pinned, excluded, dataLossAllowedOn, keepsDisk),
+                List.of(goal, filtered ? List.of(scope) : List.of(), pinned, excluded),
+                List.of(dataLossAllowedOn, unsafeLogDirMovesAllowedOn, keepsDisk),
                 List.of(movement, weight, racks, capacities, limits, strategy, traffic));
     }
 
@@ -243,6 +252,7 @@ public final class ReassignmentRequest {
         private PartitionFilter pinned = NO_PARTITION;
         private Set<Integer> excluded = Set.of();
         private Set<Integer> dataLossAllowedOn = Set.of();
+        private Set<Integer> unsafeLogDirMovesAllowedOn = Set.of();
         private boolean keepsDisk;
         private Map<Integer, Double> capacities = Map.of();
         private OptionalInt replicasPerTopicAndBroker = OptionalInt.empty();
@@ -356,14 +366,25 @@ public final class ReassignmentRequest {
          * Lets these brokers receive replicas and leadership even if they would delete records that the current leader keeps. Records can
          * be lost because a replica uses its own broker's retention settings and cleanup policy, unless the topic overrides them. By
          * default, a plan that would lose records is refused, and so is one for which that cannot be ruled out. A loss on one of these
-         * brokers causes only a warning. On Kafka 3.7 and 3.8 with KRaft, this also lets them copy a partition's only in-sync replica
-         * to another log dir, where a restart during the copy can lose records. This setting is stored with the plan.
+         * brokers causes only a warning. This setting is stored with the plan.
          *
          * @param brokers their node ids
          * @return this builder
          */
         public Builder allowDataLossOn(Set<Integer> brokers) {
             this.dataLossAllowedOn = Set.copyOf(brokers);
+            return this;
+        }
+
+        /**
+         * Lets these brokers copy a partition's only in-sync replica to another log dir on Kafka 3.7 and 3.8 with KRaft, where a restart
+         * during the copy can lose records. By default, such a plan is refused. This accepts no other loss, and is stored with the plan.
+         *
+         * @param brokers their node ids
+         * @return this builder
+         */
+        public Builder allowUnsafeLogDirMovesOn(Set<Integer> brokers) {
+            this.unsafeLogDirMovesAllowedOn = Set.copyOf(brokers);
             return this;
         }
 

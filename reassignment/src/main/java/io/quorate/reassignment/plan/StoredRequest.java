@@ -71,6 +71,9 @@ final class StoredRequest {
                 .put(
                         "dataLossAllowedOn",
                         Optional.of(request.dataLossAllowedOn()).filter(all -> !all.isEmpty()))
+                .put(
+                        "unsafeLogDirMovesAllowedOn",
+                        Optional.of(request.unsafeLogDirMovesAllowedOn()).filter(all -> !all.isEmpty()))
                 .put("disk", Optional.of(DISK_STAYS).filter(_ -> request.keepsDisk()))
                 .put("maxReplicasPerBroker", request.limits().replicasPerBroker())
                 .put("maxReplicasPerTopicAndBroker", request.limits().replicasPerTopicAndBroker())
@@ -204,6 +207,8 @@ final class StoredRequest {
                 .ifPresent(request::maxReplicasPerTopicAndBroker);
         json.optional("dataLossAllowedOn", all -> Set.copyOf(all.list(JsonTree::integer)))
                 .ifPresent(request::allowDataLossOn);
+        json.optional("unsafeLogDirMovesAllowedOn", all -> Set.copyOf(all.list(JsonTree::integer)))
+                .ifPresent(request::allowUnsafeLogDirMovesOn);
         if (json.optional("disk", JsonTree::text).equals(Optional.of(DISK_STAYS))) {
             request.keepDisk();
         }

@@ -127,7 +127,7 @@ class StalledLogDirsIT extends LiveReassignments {
                 state(),
                 ReassignmentRequest.builder(ReassignmentGoal.explicitTarget(
                                 new TargetReplicas("orders", 0, List.of(1), List.of(logDir))))
-                        .allowDataLossOn(Set.of(1))
+                        .allowUnsafeLogDirMovesOn(Set.of(1))
                         .build());
     }
 }

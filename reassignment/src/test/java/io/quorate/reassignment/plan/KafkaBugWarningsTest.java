@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
@@ -24,6 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KafkaBugWarningsTest {
+    private static final ReassignmentGoal COPY_ONLY_REPLICA =
+            ReassignmentGoal.explicitTarget(new TargetReplicas("orders", 0, List.of(1), List.of("/second")));
     private static final String PROTOCOL = "inter.broker.protocol.version";
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final ConfigSet OLD = new ConfigSet(Map.of(PROTOCOL, new ConfigValue("2.8-IV1", Source.DEFAULT)));
@@ -100,11 +103,11 @@ class KafkaBugWarningsTest {
         assertThat(ReassignmentPlanner.plan(state, ReassignmentRequest.of(goal)).problems())
                 .hasSize(refused ? 1 : 0)
                 .allMatch(problem -> problem.kind() == Problem.Kind.NEEDS_CONSENT
-                        && problem.message().contains("allowDataLossOn(Set.of(1))"));
+                        && problem.message().contains("allowUnsafeLogDirMovesOn(Set.of(1))"));
         assertThat(ReassignmentPlanner.plan(
                                 state,
                                 ReassignmentRequest.builder(goal)
-                                        .allowDataLossOn(Set.of(1))
+                                        .allowUnsafeLogDirMovesOn(Set.of(1))
                                         .build())
                         .problems())
                 .isEmpty();
@@ -203,5 +206,47 @@ class KafkaBugWarningsTest {
                 .filter(warning -> warning.kind() == PlanWarning.Kind.KAFKA_BUG)
                 .map(PlanWarning::text)
                 .toList();
+    }
+
+    @Test
+    void consentToALossByRetentionDoesNotCoverACopyBetweenLogDirs() {
+        ReassignmentRequest request = ReassignmentRequest.builder(COPY_ONLY_REPLICA)
+                .allowDataLossOn(Set.of(1))
+                .build();
+
+        assertThat(ReassignmentPlanner.plan(onlyReplicaOn38(), request).problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.message()).contains("allowUnsafeLogDirMovesOn(Set.of(1))"));
+    }
+
+    @Test
+    void consentToACopyBetweenLogDirsIsStoredAndLeavesTheRetentionGuarded() {
+        ReassignmentPlan plan = ReassignmentPlanner.plan(
+                onlyReplicaOn38(),
+                ReassignmentRequest.builder(COPY_ONLY_REPLICA)
+                        .allowUnsafeLogDirMovesOn(Set.of(1))
+                        .build());
+        ReassignmentPlan allowingMore = ReassignmentPlanner.plan(
+                onlyReplicaOn38(),
+                ReassignmentRequest.builder(COPY_ONLY_REPLICA)
+                        .allowUnsafeLogDirMovesOn(Set.of(1, 2))
+                        .build());
+
+        ReassignmentRequest stored = StoredPlan.restore(plan.toJson(), onlyReplicaOn38(), _ -> Map.of())
+                .request();
+
+        assertThat(stored.unsafeLogDirMovesAllowedOn()).containsExactly(1);
+        assertThat(stored.dataLossAllowedOn()).isEmpty();
+        assertThatThrownBy(() -> allowingMore.requireSameAs(plan.toJson()))
+                .hasMessageContaining("unsafe log dir moves on broker 2");
+    }
+
+    private static ClusterState onlyReplicaOn38() {
+        ConfigSet configs = new ConfigSet(Map.of(
+                PROTOCOL,
+                new ConfigValue("3.8-IV0", Source.DEFAULT),
+                "process.roles",
+                new ConfigValue("broker", Source.STATIC_BROKER)));
+        return States.withSize(States.withTopic(cluster(configs, configs), "orders", List.of(1)), ORDERS, 1, 1000);
     }
 }

@@ -93,10 +93,9 @@ public final class KafkaBugWarnings {
      * Refuses copies between log dirs that could lose records on Kafka 3.7.1 to 3.8.1 with KRaft, where a restart can promote an incomplete
      * copy. That loses records only if no other replica is in sync.
      *
-     * @param dataLossAllowedOn the brokers for which the caller has accepted a loss
+     * @param allowedOn the brokers for which the caller has accepted this risk
      */
-    public static List<PlanProblem> refusalsForPlan(
-            ReassignmentPlan plan, ClusterState state, Set<Integer> dataLossAllowedOn) {
+    public static List<PlanProblem> refusalsForPlan(ReassignmentPlan plan, ClusterState state, Set<Integer> allowedOn) {
         return affectedBrokers(
                         state,
                         broker -> broker.hasProcessRoles() && BrokerRelease.mayRunLineBetween(broker, "3.7", "3.8"),
@@ -106,12 +105,12 @@ public final class KafkaBugWarnings {
                                         && isOnlyInSyncReplica(move, state))
                                 .map(LogDirMove::broker))
                 .stream()
-                .filter(broker -> !dataLossAllowedOn.contains(broker))
+                .filter(broker -> !allowedOn.contains(broker))
                 .<PlanProblem>map(broker -> new PlanProblem.UnusableBroker(
                         broker,
                         "it would copy a partition's only in-sync replica to another log dir. On Kafka 3.7.1 to 3.8.1, a restart during"
                                 + " the copy can replace the replica with the incomplete copy, which loses records (fixed in Kafka"
-                                + " 3.9.0). Add a replica first, or upgrade. To move anyway, add allowDataLossOn(Set.of("
+                                + " 3.9.0). Add a replica first, or upgrade. To move anyway, add allowUnsafeLogDirMovesOn(Set.of("
                                 + broker
                                 + ")) to the request, and do not restart the broker during the run.",
                         Problem.Kind.NEEDS_CONSENT))
