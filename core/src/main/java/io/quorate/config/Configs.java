@@ -51,8 +51,9 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * <p>Quorate refuses a new default if one of Kafka's internal topics could lose data by inheriting it, even if you pass
  * {@code Risk.DATA_LOSS} to {@link #apply}. If an internal topic is visible but its configs cannot be read, Quorate assumes that the topic
- * inherits the default, and likewise if the topic is known to be hidden from the principal. If Quorate cannot find out which topics are
- * hidden, and sees no internal topic, it refuses a lower {@code log.retention.bytes}.
+ * inherits the default. A topic that is hidden from the principal is assumed to have the overrides with which Kafka creates it, so only a
+ * lower {@code log.retention.bytes} is refused for it. That also holds if Quorate cannot find out which topics are hidden, and sees no
+ * internal topic.
  *
  * <p>The defaults of a broker that is down may differ from those that a topic's description shows, and a KRaft controller decides on unclean
  * elections by its own settings. What a change to a topic risks because of these needs consent only while a partition has no live leader,

@@ -102,6 +102,20 @@ class ConfigPlannerTest {
     }
 
     @Test
+    void aHiddenInternalTopicKeepsNoDefaultFromChangingThatKafkaOverridesOnIt() {
+        scene.visibility = TopicVisibility.partial(
+                Set.of("__consumer_offsets", "__transaction_state", "__share_group_state", "__remote_log_metadata"));
+
+        for (ConfigUpdate update : List.of(
+                ONE_DAY,
+                CLUSTER.set("log.cleanup.policy", "compact"),
+                CLUSTER.set("log.cleanup.policy", "compact,delete"))) {
+            assertThat(scene.objection(scene.plan(update), Risk.values())).isEmpty();
+            assertThat(scene.objection(scene.plan(update))).isNotEmpty();
+        }
+    }
+
+    @Test
     void aSizeLimitIsRefusedIfInternalTopicsAreLikelyToBeHidden() {
         ConfigUpdate limit = CLUSTER.set("log.retention.bytes", "1000");
         TopicVisibility unknown = TopicVisibility.unknown(new Gap("ACLs", Gap.Category.DENIED, "no ACL"));

@@ -63,13 +63,17 @@ public final class InternalTopics {
      * Returns why a new default could lose the state of an internal topic that the principal may not describe, with the way forward; empty
      * if no such topic is known or likely.
      *
-     * <p>If the hidden topics could not be named, one is likely only if no internal topic is visible, and only a size limit counts, because
-     * Kafka sets the other configs on these topics when it creates them.
+     * <p>Only a size limit counts. When Kafka creates these topics, it sets {@code cleanup.policy} on each, and {@code retention.ms} on
+     * those that are not compacted, but never {@code retention.bytes}. If the hidden topics could not be named, one is likely only if no
+     * internal topic is visible.
      *
      * @param key the key of the topic config that would inherit the value
      * @param value the new default; empty if it is unknown
      */
     public static Optional<String> objectionForHiddenTopics(ClusterState state, String key, Optional<String> value) {
+        if (!key.equals("retention.bytes")) {
+            return Optional.empty();
+        }
         TopicVisibility visibility = state.topicVisibility();
         if (visibility.status() != TopicVisibility.Status.UNKNOWN) {
             return visibility.hiddenTopics().stream()
@@ -81,7 +85,7 @@ public final class InternalTopics {
         }
         boolean showsNone = state.topics().orElse(Map.of()).keySet().stream().noneMatch(InternalTopics::contains);
         return objectionToConfigChange(SHARE_GROUP_STATE, key, value)
-                .filter(_ -> showsNone && key.equals("retention.bytes"))
+                .filter(_ -> showsNone)
                 .map(
                         reason -> SHARE_GROUP_STATE + " may be hidden and inherit " + key + ": " + reason
                                 + "; grant DESCRIBE on the cluster and on all topics, or use assumeAllTopicsVisible() if none is hidden");
