@@ -129,7 +129,7 @@ final class PlanReader {
         // with the prefix of its role or node.
         set.replaceAll(
                 (key, value) -> value.equals(Secrets.HIDDEN) ? secrets.getOrDefault(prefix + key, value) : value);
-        return json.translate("a change", found -> ConfigChange.of(set, texts(found.get("unset"))));
+        return json.translate("a change", found -> Changes.unchecked(set, texts(found.get("unset"))));
     }
 
     private static Set<String> texts(JsonTree json) {

@@ -23,7 +23,8 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
     public static final ConfigChange NONE = new ConfigChange(new TreeMap<>(), new TreeSet<>());
 
     /**
-     * Copies and validates the components.
+     * Copies and validates the components. Prefer {@link #of}: this constructor also takes the malformed settings that a node or a stored
+     * plan may have.
      *
      * @throws IllegalArgumentException if a key is both set and unset
      */
@@ -43,9 +44,12 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
      * @param set keys with their new values
      * @param unset the keys to remove
      * @return the change
-     * @throws IllegalArgumentException if a key is both set and unset
+     * @throws IllegalArgumentException if a key is both set and unset, or if a mistake has put a secret where plans and journals would
+     *     store it: in a key, in the default of a shell variable, or in the place of a path
      */
     public static ConfigChange of(Map<String, String> set, Set<String> unset) {
+        set.forEach(Secrets::requireNoMisplacedSecret);
+        unset.forEach(key -> Secrets.requireNoMisplacedSecret(key, ""));
         return new ConfigChange(new TreeMap<>(set), new TreeSet<>(unset));
     }
 
@@ -55,11 +59,9 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
      * @param key the key
      * @param value its new value
      * @return the change
-     * @throws IllegalArgumentException if a mistake has put a secret where plans and journals would store it: in the key, in the default of a
-     *     shell variable, or in the place of a path
+     * @throws IllegalArgumentException for a misplaced secret, as {@link #of} does
      */
     public static ConfigChange setting(String key, String value) {
-        Secrets.requireNoMisplacedSecret(key, value);
         return of(Map.of(key, value), Set.of());
     }
 

@@ -192,7 +192,7 @@ public final class UpgradePlan extends AbstractPlan {
         }
         Map<String, String> needed = new TreeMap<>(roll.change().set());
         needed.entrySet().removeAll(request.change().set().entrySet());
-        return Changes.merge(Changes.merge(roll.change(), change(nodeId)), ConfigChange.of(needed, Set.of()));
+        return Changes.merge(Changes.merge(roll.change(), change(nodeId)), Changes.unchecked(needed, Set.of()));
     }
 
     /** {@return the safety check that must pass before this plan stops any node} */

@@ -8,6 +8,7 @@ import io.quorate.cluster.InterBrokerProtocol;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep.Reversibility;
 import io.quorate.upgrade.plan.Roll.Purpose;
+import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
@@ -195,7 +196,7 @@ public final class UpgradePlanner {
     private static ConfigChange withProtocolVersion(ConfigChange change, ReleaseLine protocol) {
         Map<String, String> set = new TreeMap<>(change.set());
         set.put("inter.broker.protocol.version", protocol.toString());
-        return ConfigChange.of(set, change.unset());
+        return Changes.unchecked(set, change.unset());
     }
 
     private PointOfNoReturn pointOfNoReturn(List<Roll> rolls, List<FinalizationStep> finalization) {

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -168,8 +170,8 @@ class CommandLifecycleTest {
                 .withMessageContaining("a.password=[hidden]")
                 .withMessageNotContaining("hunter2");
         assertThatExceptionOfType(LifecycleException.class)
-                .isThrownBy(() ->
-                        lifecycle.applyConfig(FENCE, 1, ConfigChange.of(Map.of("a.password=hunter2", ""), Set.of())))
+                .isThrownBy(() -> lifecycle.applyConfig(
+                        FENCE, 1, new ConfigChange(new TreeMap<>(Map.of("a.password=hunter2", "")), new TreeSet<>())))
                 .withMessageNotContaining("hunter2");
     }
 

@@ -13,6 +13,7 @@ import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.internal.Changes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -180,7 +181,7 @@ final class MigrationUpdate implements NodeUpdate {
                 .intoMigration(nodeId, scope.plan().protocol())
                 .set());
         set.keySet().retainAll(scope.plan().request().brokerSettings().keySet());
-        return ConfigChange.of(set, Set.of());
+        return Changes.unchecked(set, Set.of());
     }
 
     @Override

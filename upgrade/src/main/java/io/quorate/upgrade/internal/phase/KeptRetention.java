@@ -328,6 +328,6 @@ record KeptRetention(RunContext context, Roll undoRoll) {
         Map<String, String> set = new TreeMap<>();
         Set<String> unset = new TreeSet<>();
         values.forEach((key, value) -> value.ifPresentOrElse(text -> set.put(key, text), () -> unset.add(key)));
-        return ConfigChange.of(set, unset);
+        return Changes.unchecked(set, unset);
     }
 }

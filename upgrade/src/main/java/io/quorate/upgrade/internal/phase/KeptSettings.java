@@ -6,6 +6,7 @@ import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.internal.Changes;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,7 +24,7 @@ record KeptSettings(RunContext context, int nodeId) {
 
     /** Returns the kept values; none outside a rollback. */
     ConfigChange values() {
-        return ConfigChange.of(
+        return Changes.unchecked(
                 PrefixedKeys.below(SET_PREFIX, entries()),
                 PrefixedKeys.below(UNSET_PREFIX, entries()).keySet());
     }

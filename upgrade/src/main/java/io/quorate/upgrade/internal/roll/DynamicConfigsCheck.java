@@ -170,7 +170,7 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
         StartVerdict verdict = judgeWithoutLostValues(node, lostValues, inUse, StartVerdict.readClusterState(context));
         if (!new LossConsent(context).covers(verdict)) {
             Map<String, Optional<String>> entry = new TreeMap<>();
-            PendingEdits.writeInto(ConfigChange.of(lostValues, Set.of()), entry);
+            PendingEdits.writeInto(Changes.unchecked(lostValues, Set.of()), entry);
             RecordedSettings.lostDynamicValues(context, roll, node).write("", entry);
             throw new UrgentStop(context, roll, node)
                     .stopAndExplain(
@@ -221,7 +221,7 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
                 state,
                 new StartVerdict.Start(
                         node,
-                        Changes.settingsAfter(ConfigChange.of(lostValues, Set.of()), inUse),
+                        Changes.settingsAfter(Changes.unchecked(lostValues, Set.of()), inUse),
                         PendingEdits.asNextStart(PendingEdits.loadedValues(inUse, PendingEdits.COMPARED_KEYS))));
     }
 

@@ -87,7 +87,7 @@ public record RestoredKeys(RunContext context, int node, ConfigChange previousVa
         Map<String, String> set = new TreeMap<>();
         Set<String> unset = new TreeSet<>();
         values.forEach((key, value) -> value.ifPresentOrElse(text -> set.put(key, text), () -> unset.add(key)));
-        ConfigChange change = ConfigChange.of(set, unset);
+        ConfigChange change = Changes.unchecked(set, unset);
         if (!change.isEmpty()) {
             context.tracker()
                     .warn("The file of node " + node + " could not be read, so it got the retention that it ran with: "
@@ -147,6 +147,6 @@ public record RestoredKeys(RunContext context, int node, ConfigChange previousVa
         Map<String, String> set = new TreeMap<>(previousValues.set());
         set.keySet().retainAll(edited);
         edited.removeAll(set.keySet());
-        return ConfigChange.of(set, edited);
+        return Changes.unchecked(set, edited);
     }
 }

@@ -249,7 +249,7 @@ public record StartCheck(RunContext context, Roll roll, int node) {
         intended.keySet()
                 .removeAll(Changes.keys(
                         PendingEdits.between(intended, PendingEdits.asNextStart(values), ConfigChange.NONE)));
-        return ConfigChange.of(Map.of(), intended.keySet());
+        return Changes.unchecked(Map.of(), intended.keySet());
     }
 
     private ConfigChange withoutOwnChange(Difference difference) {

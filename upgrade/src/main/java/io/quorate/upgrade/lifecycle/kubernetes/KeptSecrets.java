@@ -62,7 +62,9 @@ final class KeptSecrets {
         Map<String, String> hidden = new TreeMap<>(DataFile.parse(file));
         hidden.entrySet().removeIf(setting -> !SecretKeys.isKnownSecret(setting.getKey(), setting.getValue()));
         hidden.replaceAll((key, value) -> Secrets.HIDDEN);
-        return hidden.isEmpty() ? file : PropertiesLines.apply(ConfigChange.of(hidden, Set.of()), file);
+        return hidden.isEmpty()
+                ? file
+                : PropertiesLines.apply(new ConfigChange(new TreeMap<>(hidden), new TreeSet<>()), file);
     }
 
     static String restore(String kept, String current) {
@@ -73,6 +75,8 @@ final class KeptSecrets {
         // A hidden secret that the current file lacks cannot be restored, so its line is removed.
         Set<String> removed = new TreeSet<>(hidden.keySet());
         removed.removeAll(now.keySet());
-        return hidden.isEmpty() ? kept : PropertiesLines.apply(ConfigChange.of(now, removed), kept);
+        return hidden.isEmpty()
+                ? kept
+                : PropertiesLines.apply(new ConfigChange(new TreeMap<>(now), new TreeSet<>(removed)), kept);
     }
 }

@@ -37,7 +37,7 @@ final class PropertiesLines {
         values.keySet().retainAll(keys);
         Set<String> removed = new TreeSet<>(keys);
         removed.removeAll(values.keySet());
-        return apply(ConfigChange.of(values, removed), text);
+        return apply(new ConfigChange(new TreeMap<>(values), new TreeSet<>(removed)), text);
     }
 
     /** Lines, joined where one ends with an odd number of backslashes. */

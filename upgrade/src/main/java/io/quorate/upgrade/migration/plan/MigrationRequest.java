@@ -2,6 +2,7 @@
 package io.quorate.upgrade.migration.plan;
 
 import io.quorate.cluster.Endpoint;
+import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.RestartPolicy;
 import java.util.EnumMap;
@@ -163,8 +164,10 @@ public final class MigrationRequest {
          * @param key the Kafka config key
          * @param value its value
          * @return this builder
+         * @throws IllegalArgumentException for a misplaced secret, as {@link io.quorate.upgrade.lifecycle.ConfigChange#of} does
          */
         public Builder controllerSetting(String key, String value) {
+            Secrets.requireNoMisplacedSecret(key, value);
             controllerSettings.put(key, value);
             return this;
         }
@@ -177,8 +180,10 @@ public final class MigrationRequest {
          * @param key the Kafka config key
          * @param value its value
          * @return this builder
+         * @throws IllegalArgumentException for a misplaced secret, as {@link io.quorate.upgrade.lifecycle.ConfigChange#of} does
          */
         public Builder brokerSetting(String key, String value) {
+            Secrets.requireNoMisplacedSecret(key, value);
             brokerSettings.put(key, value);
             return this;
         }

@@ -4,6 +4,7 @@ package io.quorate.upgrade.migration.plan;
 import io.quorate.cluster.Endpoint;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.BrokerListeners;
+import io.quorate.upgrade.plan.internal.Changes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,7 @@ public final class MigrationSettings {
         set.putAll(new InheritedSettings(brokers, request).values());
         set.putAll(ScramDeletionBug.temporaryControllerSettings(brokers, request));
         set.putAll(request.controllerSettings());
-        return ConfigChange.of(set, set.containsKey("broker.id") ? Set.of() : Set.of("broker.id"));
+        return Changes.unchecked(set, set.containsKey("broker.id") ? Set.of() : Set.of("broker.id"));
     }
 
     /** {@return the change that removes a controller's ZooKeeper and migration settings at finalization} */
@@ -81,7 +82,7 @@ public final class MigrationSettings {
         request.controllerSettings().keySet().stream()
                 .filter(key -> key.startsWith(ZOOKEEPER))
                 .forEach(unset::add);
-        return ConfigChange.of(Map.of(), unset);
+        return Changes.unchecked(Map.of(), unset);
     }
 
     /**
@@ -101,7 +102,7 @@ public final class MigrationSettings {
                 PROTOCOL_MAP,
                 withControllerListener(
                         settingsOfBroker(nodeId).value(PROTOCOL_MAP).orElse("")));
-        return ConfigChange.of(set, Set.of());
+        return Changes.unchecked(set, Set.of());
     }
 
     /**
@@ -121,7 +122,7 @@ public final class MigrationSettings {
         Set<String> unset = new TreeSet<>(List.of(
                 "broker.id", "broker.id.generation.enable", CONNECT, FLAG, PROTOCOL, "control.plane.listener.name"));
         now.inFile().stream().filter(key -> key.startsWith(ZOOKEEPER)).forEach(unset::add);
-        return ConfigChange.of(set, unset);
+        return Changes.unchecked(set, unset);
     }
 
     /**
@@ -149,7 +150,7 @@ public final class MigrationSettings {
         if (usesBuiltInAuthorizer(nodeId)) {
             set.put(AUTHORIZER, OLD_AUTHORIZER);
         }
-        return ConfigChange.of(set, Set.of("process.roles", "node.id"));
+        return Changes.unchecked(set, Set.of("process.roles", "node.id"));
     }
 
     /**
@@ -159,7 +160,7 @@ public final class MigrationSettings {
     public ConfigChange backToZooKeeper() {
         Set<String> unset = new TreeSet<>(request.brokerSettings().keySet());
         unset.addAll(List.of(FLAG, VOTERS, LISTENER_NAMES));
-        return ConfigChange.of(Map.of(), unset);
+        return Changes.unchecked(Map.of(), unset);
     }
 
     /**

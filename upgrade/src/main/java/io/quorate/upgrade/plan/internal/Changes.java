@@ -33,6 +33,14 @@ import java.util.stream.Collectors;
 public final class Changes {
     private Changes() {}
 
+    /**
+     * Returns a change of settings that come from a node or from a stored plan. {@link ConfigChange#of} refuses a user's malformed settings,
+     * but those that exist must not keep a plan from opening, or a node from being reverted.
+     */
+    public static ConfigChange unchecked(Map<String, String> set, Set<String> unset) {
+        return new ConfigChange(new TreeMap<>(set), new TreeSet<>(unset));
+    }
+
     /** Combines two changes. Where they name the same key, the second wins. */
     public static ConfigChange merge(ConfigChange first, ConfigChange second) {
         Map<String, String> set = new TreeMap<>(first.set());
@@ -41,7 +49,7 @@ public final class Changes {
         Set<String> unset = new TreeSet<>(first.unset());
         unset.removeAll(second.set().keySet());
         unset.addAll(second.unset());
-        return ConfigChange.of(set, unset);
+        return unchecked(set, unset);
     }
 
     /** Returns a broker's settings after a change of its file. The change's secrets are hidden in the result. */
@@ -186,7 +194,7 @@ public final class Changes {
             change.set().forEach((key, value) -> set.put(prefix + key, value));
             change.unset().forEach(key -> unset.add(prefix + key));
         });
-        return ConfigChange.of(set, unset);
+        return unchecked(set, unset);
     }
 
     /** Returns the secrets in all changes of a request, by their keys in {@link #allWithScopePrefixes}. */

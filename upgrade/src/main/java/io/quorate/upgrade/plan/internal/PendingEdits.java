@@ -99,7 +99,7 @@ public final class PendingEdits {
         });
         set.keySet().removeAll(skipped);
         unset.removeAll(skipped);
-        return ConfigChange.of(set, unset);
+        return Changes.unchecked(set, unset);
     }
 
     /** Returns a start's values of the compared keys. Omits those that are unreadable or malformed. */
