@@ -12,6 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 
@@ -26,13 +27,19 @@ import org.springframework.core.Ordered;
 @ConditionalOnSingleCandidate(HealthMonitor.class)
 @ConditionalOnProperty(name = "quorate.health.metrics", matchIfMissing = true)
 final class ClusterMetricsAutoConfiguration {
-    /** Spring Boot binds it to its registries. There is no monitor if Kafka refuses its settings. */
+    /** Spring Boot binds it to its registries. There is no monitor if Kafka refuses its settings, or if its {@code KafkaAdmin} is unused. */
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     @Nullable
-    ClusterMetrics quorateClusterMetrics(ObjectProvider<HealthMonitor> monitors, QuorateProperties properties) {
-        HealthMonitor monitor =
-                properties.monitors() && properties.health().metrics() ? monitors.getIfAvailable() : null;
+    ClusterMetrics quorateClusterMetrics(
+            ObjectProvider<HealthMonitor> monitors,
+            QuorateProperties properties,
+            ConfigurableApplicationContext context) {
+        HealthMonitor monitor = properties.monitors()
+                        && properties.health().metrics()
+                        && !MonitorAutoConfiguration.wouldCreateUnusedAdmin(properties, context)
+                ? monitors.getIfAvailable()
+                : null;
         return monitor == null ? null : ClusterMetrics.builder(monitor).build();
     }
 }

@@ -174,7 +174,7 @@ final class ClusterTopics {
     }
 
     /** Whether asking for the primary or only {@code KafkaAdmin} would create one that the application may not need, or return a scoped proxy. */
-    private static boolean isPrimaryOnDemand(ConfigurableListableBeanFactory beans) {
+    static boolean isPrimaryOnDemand(ConfigurableListableBeanFactory beans) {
         List<String> all = List.of(beans.getBeanNamesForType(KafkaAdmin.class, true, false));
         List<String> onDemand = all.stream()
                 .filter(name -> ApplicationBeans.isOnDemand(beans, name))

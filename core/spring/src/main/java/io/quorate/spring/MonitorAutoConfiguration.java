@@ -55,6 +55,24 @@ final class MonitorAutoConfiguration {
         static final class SeveralClusters {}
     }
 
+    /**
+     * Whether the health endpoint and the metrics must not ask for the monitor, because that would create a {@code KafkaAdmin} that is made
+     * on demand, and for which nothing is declared. The application itself may ask.
+     */
+    static boolean wouldCreateUnusedAdmin(QuorateProperties properties, ConfigurableApplicationContext context) {
+        if (!context.containsLocalBean(MONITOR)
+                || context.getBeanFactory().containsSingleton(MONITOR)
+                || !ClusterTopics.isPrimaryOnDemand(context.getBeanFactory())) {
+            return false;
+        }
+        try {
+            return TopicMonitors.withClassLoaderOf(context, () -> ClusterTopics.of(properties, context)).stream()
+                    .noneMatch(cluster -> cluster.admin().name().equals(DeclaredTopics.PRIMARY));
+        } catch (StartRefusedException _) {
+            return false; // something is declared, although it is invalid
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnSingleCandidate(KafkaAdmin.class)
     static class Monitor {
@@ -79,22 +97,19 @@ final class MonitorAutoConfiguration {
             if (!properties.monitors()) {
                 return Optional.empty();
             }
+            // This comes first, because ClusterTopics leaves out a lazy KafkaAdmin that does not exist yet.
+            KafkaAdmin admin = kafka.getObject();
             Optional<ClusterTopics> cluster;
             try {
                 cluster = ClusterTopics.of(properties, context).stream()
                         .filter(one -> one.admin().name().equals(DeclaredTopics.PRIMARY))
                         .findFirst();
-                if (cluster.isEmpty()) {
-                    // The KafkaAdmin is made on demand, and nothing is declared for it.
-                    return Optional.empty();
-                }
             } catch (StartRefusedException _) {
                 // The start-up check reports the invalid declaration. If that check is off, the health endpoint does.
                 cluster = Optional.empty();
             }
             ClientSources sources = context.getBean(ClientSources.class);
-            ClientSource source =
-                    cluster.map(ClusterTopics::connection).orElseGet(() -> sources.choose(kafka.getObject()));
+            ClientSource source = cluster.map(ClusterTopics::connection).orElseGet(() -> sources.choose(admin));
             try {
                 return Optional.of(
                         TopicMonitors.start(source, cluster, properties.health().interval()));

@@ -37,6 +37,7 @@ final class TopicMonitors implements AutoCloseable {
         this.sources = context.getBean(ClientSources.class);
         this.enabled = properties.monitors();
         HealthMonitor bean = properties.enabled()
+                        && !(enabled && MonitorAutoConfiguration.wouldCreateUnusedAdmin(properties, context))
                 ? context.getBeanProvider(HealthMonitor.class).getIfUnique()
                 : null;
         // A monitor of the application, or of a parent context, may cover other topics than those declared here.

@@ -11,6 +11,7 @@ import io.quorate.topic.TopicPolicy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -25,6 +26,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.kafka.core.KafkaAdmin;
 
 /** What needs no broker: these applications look for one at a socket that never responds. */
@@ -97,6 +99,44 @@ class QuorateAutoConfigurationTest {
                 .withConfiguration(AutoConfigurations.of(OfALibrary.class))
                 .run(context ->
                         assertThat(context).hasSingleBean(HealthMonitor.class).hasSingleBean(ClusterMetrics.class));
+    }
+
+    static class LazyAdmin {
+        @Bean
+        @Lazy
+        KafkaAdmin lazyAdmin() {
+            return new KafkaAdmin(Map.of("bootstrap.servers", address()));
+        }
+
+        @Bean
+        SimpleMeterRegistry registry() {
+            return new SimpleMeterRegistry();
+        }
+    }
+
+    record Dashboard(HealthMonitor monitor) {}
+
+    @Test
+    void anApplicationWithALazyKafkaAdminCanInjectTheMonitor() {
+        application
+                .withUserConfiguration(LazyAdmin.class)
+                .withBean(Dashboard.class)
+                .run(context -> {
+                    assertThat(context).hasNotFailed();
+                    assertThat(context.getBeanProvider(ClusterMetrics.class).getIfAvailable())
+                            .isNotNull();
+                });
+    }
+
+    @Test
+    void healthAndMetricsLeaveALazyKafkaAdminAloneAndTheMonitorAvailable() {
+        application.withUserConfiguration(LazyAdmin.class).run(context -> {
+            assertThat(context.getBean(TopicMonitors.class).health().reason()).isEqualTo("no topics are declared");
+            assertThat(context.getBeanFactory().containsSingleton("lazyAdmin")).isFalse();
+
+            assertThat(context.getBeanProvider(HealthMonitor.class).getIfAvailable())
+                    .isNotNull();
+        });
     }
 
     @Test
