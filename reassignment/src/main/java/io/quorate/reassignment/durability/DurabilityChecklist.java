@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The results of checking a cluster against a durability policy, with one {@link Line} for each check. The policy sets the required
@@ -30,7 +31,8 @@ import java.util.stream.Collectors;
  * <p>The quorum is judged by the failures that it tolerates now, so a voter that is not caught up does not count. Five voters of which one
  * is down meet a policy of three controllers; three voters of which one is down do not.
  * Voters that advertise the same address count as one. ZooKeeper's ensemble is not judged, because Kafka does not report it. If the brokers
- * name too few of its servers, the plan and the result list that as {@code unverified()}.
+ * name too few of its servers, that is {@link #unverified()}, and the policy does not count as met. A run still succeeds, because no step
+ * can change the ensemble. A policy with one controller accepts a single server.
  *
  * <p>Before Kafka 3.7, a topic with fewer replicas than {@code min.insync.replicas} rejects {@code acks=all} writes. Raising the
  * cluster-wide default of {@code min.insync.replicas} would therefore block writes to new topics if the brokers create them with too few
@@ -40,8 +42,9 @@ import java.util.stream.Collectors;
  * topic that the policy covers, so it fails if a topic was created after planning and inherits the low default.
  *
  * @param lines one line per check; a check that could not be evaluated is not met
+ * @param unverified what the policy needs, and Kafka gives reason to doubt but cannot show
  */
-public record DurabilityChecklist(List<Line> lines) {
+public record DurabilityChecklist(List<Line> lines, List<Gap> unverified) {
     /**
      * One check and its result.
      *
@@ -56,9 +59,10 @@ public record DurabilityChecklist(List<Line> lines) {
         }
     }
 
-    /** Copies the lines. */
+    /** Copies the lists. */
     public DurabilityChecklist {
         lines = List.copyOf(lines);
+        unverified = List.copyOf(unverified);
     }
 
     /**
@@ -92,17 +96,28 @@ public record DurabilityChecklist(List<Line> lines) {
         }
         Preconditions.omittedTopics(policy, state)
                 .ifPresent(gap -> lines.add(new Line("all topics checked", false, gap.cause())));
-        return new DurabilityChecklist(lines);
+        return new DurabilityChecklist(
+                lines,
+                QuorumNotes.tooFewZooKeeperServers(policy, state).stream().toList());
     }
 
-    /** {@return whether the cluster meets the policy, which means that every line is met} */
+    /** {@return whether the cluster meets the policy, which means that every line is met and nothing is unverified} */
     public boolean isMet() {
+        return areAllLinesMet() && unverified.isEmpty();
+    }
+
+    /** {@return whether every line is met, whatever is unverified} The success of a run depends on this. */
+    public boolean areAllLinesMet() {
         return lines.stream().allMatch(Line::met);
     }
 
     /** {@return the list as human-readable text} */
     public String describe() {
-        return lines.stream().map(Line::describe).collect(Collectors.joining("\n"));
+        return Stream.concat(
+                        lines.stream().map(Line::describe),
+                        unverified.stream()
+                                .map(gap -> "Not verified: " + gap.subject().text() + ": " + gap.cause()))
+                .collect(Collectors.joining("\n"));
     }
 
     private static Line partitions(

@@ -56,7 +56,7 @@ final class DurabilityReadBack {
 
     /** Topics that need more replicas and that the plan did not know. No wait makes the policy hold for them. */
     List<String> missedTopics(ClusterState state) {
-        if (DurabilityChecklist.of(plan.policy(), state).isMet()) {
+        if (DurabilityChecklist.of(plan.policy(), state).areAllLinesMet()) {
             return List.of();
         }
         Set<String> planned = grownTopics(plan).collect(Collectors.toSet());
@@ -92,7 +92,7 @@ final class DurabilityReadBack {
                 .isPresent();
         return refused
                 || !missedTopics(state).isEmpty()
-                || DurabilityChecklist.of(plan.policy(), state).isMet()
+                || DurabilityChecklist.of(plan.policy(), state).areAllLinesMet()
                 || ((!plan.advice().isEmpty() || state.topicVisibility().gap().isPresent() || needsRepair)
                         && weakQuorum.filter(this::mayCatchUp).isEmpty()
                         && isNoStepLeft(state));

@@ -58,7 +58,7 @@ public record DurabilityResult(
     @Override
     public boolean isSuccess() {
         return outcome == Outcome.COMPLETED
-                && checklist.map(DurabilityChecklist::isMet).orElse(false);
+                && checklist.map(DurabilityChecklist::areAllLinesMet).orElse(false);
     }
 
     /** {@return the problems of the failure; or else one that says how the run ended, and which checks the cluster does not pass} */
@@ -89,7 +89,9 @@ public record DurabilityResult(
         return outcome + " after " + Text.duration(took)
                 + failure.map(e -> "\n" + e.getMessage()).orElse("")
                 + checklist
-                        .map(list -> "\n" + list.describe())
+                        .map(list -> list.lines().stream()
+                                .map(line -> "\n" + line.describe())
+                                .collect(Collectors.joining()))
                         .orElse("\nThe final state of the cluster could not be read.")
                 + unverified.stream()
                         .map(problem -> "\nNot verified: " + problem.subject().text() + ": " + problem.message())

@@ -54,6 +54,11 @@ class QuorumNotesTest {
         assertThat(plan.isExecutable()).isTrue();
         assertThat(plan.unverified()).hasSize(note == null ? 0 : 1).hasSameSizeAs(plan.advice());
         assertThat(plan.describe()).doesNotContain("controller");
+        DurabilityChecklist checklist =
+                DurabilityChecklist.of(plan.policy(), onEachBroker(zooKeeper, "min.insync.replicas", "2"));
+        assertThat(checklist.lines()).allMatch(DurabilityChecklist.Line::met);
+        assertThat(checklist.isMet()).isEqualTo(note == null);
+        assertThat(checklist.describe().contains("zookeeper.connect")).isEqualTo(note != null);
         if (note == null) {
             assertThat(plan.describe()).doesNotContain("zookeeper.connect");
         } else {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cluster.Gap;
 import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
@@ -39,9 +40,19 @@ class StrictCheckTest {
         assertThatThrownBy(result::requireSuccess).hasMessageContaining("could not be read");
     }
 
+    @Test
+    void aRunSucceedsAlthoughItsChecklistCannotVerifyTheEnsemble() {
+        DurabilityChecklist unverified = new DurabilityChecklist(
+                checklist(true).orElseThrow().lines(),
+                List.of(new Gap("the ZooKeeper ensemble", Gap.Category.UNSUPPORTED, "one server")));
+
+        assertThat(result(Outcome.COMPLETED, Optional.of(unverified)).isSuccess())
+                .isTrue();
+    }
+
     private static Optional<DurabilityChecklist> checklist(boolean met) {
-        return Optional.of(
-                new DurabilityChecklist(List.of(new DurabilityChecklist.Line("three replicas", met, "seen"))));
+        return Optional.of(new DurabilityChecklist(
+                List.of(new DurabilityChecklist.Line("three replicas", met, "seen")), List.of()));
     }
 
     private static DurabilityResult result(Outcome outcome, Optional<DurabilityChecklist> checklist) {
