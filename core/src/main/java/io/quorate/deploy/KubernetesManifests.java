@@ -101,7 +101,8 @@ public final class KubernetesManifests {
      *
      * @return {@code services.yaml}, {@code policies.yaml} and one file for each StatefulSet
      * @throws IllegalArgumentException if a directory with a node's state would be on no volume, such as a {@code metadata.log.dir} that is
-     *     not one of the node's log dirs
+     *     not one of the node's log dirs, or if the pods of a StatefulSet differ in their disks, or in the port of their first listener or
+     *     of an internal client listener
      */
     public List<RenderedFile> files() {
         List<RenderedFile> files = new ArrayList<>();

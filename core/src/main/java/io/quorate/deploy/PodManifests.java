@@ -44,7 +44,32 @@ final class PodManifests {
                         + " would be pods of " + name + ", but their disks differ: " + first.logDirs() + " and "
                         + node.logDirs() + ". All pods of a StatefulSet must have the same disks.");
             }
+            requireSamePortsAsFirst(node);
         }
+    }
+
+    /**
+     * All pods have the container ports of the first node, by which the probes and the bootstrap Service reach them. The other listeners are
+     * reached at each node's own address, so their ports may differ.
+     */
+    private void requireSamePortsAsFirst(TopologyNode node) {
+        for (Listener listener : topology.listeners(first)) {
+            int expected = topology.endpoint(first, listener).port();
+            int actual = topology.endpoint(node, listener).port();
+            boolean isForBootstrap =
+                    listener.use() == Listener.Use.CLIENTS && listener.network().equals(Listener.INTERNAL);
+            if (actual != expected && (isForBootstrap || listener.equals(probedListener()))) {
+                throw new IllegalArgumentException("Nodes " + first.nodeId() + " and " + node.nodeId()
+                        + " would be pods of " + name + ", but their ports for the listener " + listener.name()
+                        + " differ: " + expected + " and " + actual
+                        + ". Probes and Services use one port for all pods of a"
+                        + " StatefulSet. Give these nodes the same port: each pod has an address of its own.");
+            }
+        }
+    }
+
+    private Listener probedListener() {
+        return topology.listeners(first).getFirst();
     }
 
     /** The opening comment of the StatefulSet's file, and of the properties of its nodes. */
@@ -204,7 +229,7 @@ final class PodManifests {
                     .put("name", ServiceManifests.portName(listener))
                     .put("containerPort", topology.endpoint(first, listener).port()));
         }
-        String probed = ServiceManifests.portName(topology.listeners(first).getFirst());
+        String probed = ServiceManifests.portName(probedListener());
         YamlMap tcp = YamlMap.of("port", probed);
         String config = CONFIG + "/${HOSTNAME}.properties";
         String start =

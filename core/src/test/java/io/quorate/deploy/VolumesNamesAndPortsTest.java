@@ -92,6 +92,24 @@ class VolumesNamesAndPortsTest {
         assertThat(ports(policies.getLast(), 0)).containsExactly(9092);
     }
 
+    @Test
+    void podsOfOneStatefulSetShareThePortOfTheirProbes() {
+        ClusterTopologyBuilder topology = base().combined(1, 2)
+                .node(TopologyNode.combined(3).port("CLIENT", 19092).build());
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> manifests(topology).files())
+                .withMessageContainingAll("Nodes 1 and 3", "CLIENT", "9092 and 19092");
+    }
+
+    @Test
+    void podsMayDifferInAPortThatIsReachedOnlyByTheirOwnAddresses() {
+        ClusterTopologyBuilder topology = base().combined(1, 2)
+                .node(TopologyNode.combined(3).port("CONTROLLER", 19093).build());
+
+        assertThat(manifests(topology).files().getLast().content()).contains(":19093");
+    }
+
     private static List<Object> ports(Object policy, int rule) {
         return ((List<?>) at(policy, "spec", "ingress", rule, "ports"))
                 .stream().map(port -> at(port, "port")).toList();
