@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** Gives the readers files at and beyond their limits, for {@code docs/limits.md}. Arguments select cases by a part of their name. */
+/** Gives the readers files at and beyond their limits, for {@code docs/input-limits.md}. Arguments select cases by a part of their name. */
 public final class LargeInputs {
     private static final String TOPIC = """
               - name: shop.orders.topic-%d

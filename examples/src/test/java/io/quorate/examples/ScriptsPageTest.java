@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ScriptsPageTest {
     @Test
     void everySampleCompiles(@TempDir Path directory) throws IOException {
-        String page = Files.readString(Path.of("../docs/instead-of-scripts.md"));
+        String page = Files.readString(Path.of("../docs/recipes.md"));
         List<String> blocks = found("(?s)```java\n(.*?)```", page.substring(page.indexOf("## Kafka's own scripts")));
         List<String> samples = new ArrayList<>();
         blocks.stream().skip(2).forEach(block -> samples.addAll(List.of(block.split("\n\n"))));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the maps, lists and scalars of a {@link JsonTree} from a parser's tokens, for {@link JsonTree#parse(JsonParser, Map)}. It refuses
- * a document beyond the limits of {@code docs/limits.md}, which could otherwise exhaust the heap or the stack. An instance reads one
+ * a document beyond the limits of {@code docs/input-limits.md}, which could otherwise exhaust the heap or the stack. An instance reads one
  * document.
  *
  * <p>A <em>translator</em> is a function that is registered for a path. As soon as a value at that path has been read, the translator's

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 public final class TextFile {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-    /** The limit for a file that is read whole: see {@code docs/limits.md}. */
+    /** The limit for a file that is read whole: see {@code docs/input-limits.md}. */
     private static final int MAX_BYTES = 32 << 20;
 
     private static final int MAX_CHARACTERS = YamlLimits.CONFIGURATION.characters();

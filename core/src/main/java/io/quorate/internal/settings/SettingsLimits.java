@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
-/** Counts the settings of one file against the limits that {@code docs/limits.md} states. */
+/** Counts the settings of one file against the limits that {@code docs/input-limits.md} states. */
 final class SettingsLimits {
     static final int DOCUMENTS = 1_000;
     private static final int SETTINGS = 100_000;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.yaml;
 
-/** How large a YAML text may be. {@code docs/limits.md} states these numbers. */
+/** How large a YAML text may be. {@code docs/input-limits.md} states these numbers. */
 public enum YamlLimits {
     /** Policy files. */
     POLICY(32 << 20, 4_000_000),

@@ -308,7 +308,7 @@ class CommonQuestionsIT {
 
     /** Compiles an answer with only its own imports and those at the top of the page. */
     private String run(String question, String literal, String replacement) throws Exception {
-        String page = Guide.of("instead-of-scripts").text();
+        String page = Guide.of("recipes").text();
         int start = page.indexOf("### " + question + "\n");
         assertThat(start).as(question).isPositive();
         String answer = page.substring(start, page.indexOf("\n#", start));

@@ -130,7 +130,7 @@ class CopyRecipesIT {
     }
 
     private static String reduce(String topic, Path directory) throws Exception {
-        String text = Guide.of("instead-of-scripts").text();
+        String text = Guide.of("recipes").text();
         Guide guide = new Guide(text.substring(0, text.indexOf("### Rename a topic")));
         String recipe = guide.block("java", "orders-v2") + guide.block("java", "mayExceedRetention");
         try (Quorate quorate = Quorate.connect(KAFKA.cluster().clientConfig())) {
