@@ -51,9 +51,10 @@ class UnitTestsPageTest {
     @Test
     void thePagePrintsTheseTests() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/quorate/examples/UnitTestsPageTest.java"));
+        String page = Files.readString(Path.of("../docs/services.md"));
 
         assertThat(Pattern.compile("(?s)```java\n(?!import)(.*?)```")
-                        .matcher(Files.readString(Path.of("../docs/testkit/unit-tests.md")))
+                        .matcher(page.substring(page.indexOf("## Unit tests without brokers")))
                         .results())
                 .hasSize(2)
                 .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block.group(1)));
