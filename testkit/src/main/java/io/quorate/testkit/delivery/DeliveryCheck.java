@@ -49,6 +49,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The application must forward every item to its output. If {@link #application} is not set, you must start the application before you
  * run the check.
+ *
+ * <p>A run has fewer than 100,000 items. The check can make only Kafka producers hang; for a database that hangs, add a {@link
+ * #dependency} whose stop hook pauses it. With more brokers than replicas, {@link DeliveryFault#BELOW_MIN_ISR} affects only the partitions
+ * of the killed broker. The check does not see topics and groups that its principal may not describe. On Windows, it skips freezes and
+ * redeployments.
  */
 public final class DeliveryCheck {
     private final TestCluster cluster;

@@ -17,6 +17,10 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Immutable. If a report is not {@link #isComplete() complete}, a count of zero does not prove that there was no anomaly. For such a
  * report, {@link #isClean()} and {@link #lostNothing()} return false.
+ *
+ * <p>Counts cover every record, but rates, phases and outages cover only the span from the end of the start to the call of {@code stop}. A
+ * phase shows only its own part of an outage, so call {@code awaitTraffic} before the next {@code mark}. Latencies include the records
+ * that {@code stop} waits for.
  */
 public final class WorkloadReport {
     private final Duration duration;

@@ -11,6 +11,8 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>When a node connects to another node, on any listener, it authenticates as the super user.
+ *
+ * <p>With SCRAM, KRaft nodes have a metadata snapshot interval of 100 ms, so a test can delete a user without waiting for a snapshot.
  */
 public final class Security {
     private enum Authentication {
