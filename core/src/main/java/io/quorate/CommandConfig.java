@@ -56,7 +56,7 @@ final class CommandConfig {
         }
     }
 
-    /** Leaves out a prefix that a producer and a consumer share, because earlier releases accepted a file with such a prefix. */
+    /** Leaves out a prefix that a producer and a consumer share, so that a file with such a prefix stays valid. */
     private static Stream<ConfiguredClient> clientsOfOneRole(ClientConfigFile file) {
         List<ConfiguredClient> clients = file.clients();
         return clients.stream()

@@ -51,7 +51,7 @@ public record ReadPosition(String topic, Uuid topicId, SortedMap<Integer, Long> 
     /**
      * Parses a stored position. Surrounding white space is ignored.
      *
-     * @param text what {@link #toString()} has returned, in this or an earlier release
+     * @param text what {@link #toString()} has returned, in any release
      * @return the position
      * @throws IllegalArgumentException if the text is not a position
      */

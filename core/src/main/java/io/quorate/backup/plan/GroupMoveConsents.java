@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Asks for the consents that {@link OffsetRules} needs to move a group to a position that it has found. They are no terms of a ticket,
- * because the tickets of earlier releases lack them, and the facts already name each move.
+ * because a ticket without them must stay valid, and the facts already name each move.
  */
 final class GroupMoveConsents {
     private static final List<Risk> SKIPPING = List.of(Risk.SKIPPED_RECORDS);

@@ -143,7 +143,7 @@ final class LogStartRules {
         return OffsetRules.isActive(Optional.ofNullable(current.get(id)));
     }
 
-    /** The consent is no term of a ticket, because the tickets of earlier releases lack it. */
+    /** The consent is no term of a ticket, because a ticket without it must stay valid. */
     private void addOrRefuse(RestoreStep step, List<String> victims, Steps steps) {
         String reason = describeSkipping(victims);
         if (victims.isEmpty()) {

@@ -471,7 +471,7 @@ public final class RestorePlan extends AbstractPlan {
 
     /**
      * Describes the ACLs and quotas that could deny or throttle nobody when the ticket was written, and can now. These risks are not
-     * terms, because the tickets of earlier releases lack them, and must still cover their facts.
+     * terms, because a ticket without them must still cover its facts.
      */
     private List<String> describeRiskyAccessBeyond(StoredPlanJson ticket) {
         JsonTree listed = ticket.get(RISKY_ACCESS_FIELD);

@@ -17,8 +17,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * A claim as it is stored in a topic, with the conversion to and from the record's JSON value. {@link Lease} writes one for each grant and
  * renewal, and {@link ClaimLog} parses them.
  *
- * <p>The key is {@code claim:SCOPE/ID/0}, or {@code claim:SCOPE/ID/1} for the mark that breaks the claim. Earlier releases that find such a
- * key in a journal's topic take it for the record of another cluster.
+ * <p>The key is {@code claim:SCOPE/ID/0}, or {@code claim:SCOPE/ID/1} for the mark that breaks the claim. A journal's reader that knows no
+ * claims takes such a key for the record of another cluster.
  *
  * @param claim the claim; when read from the log, it expires {@code expiry} after the timestamp of its record
  * @param token the offset of the claim's first record; of two rival claims, the one with the lower token wins

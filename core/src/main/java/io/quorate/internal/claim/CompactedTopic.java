@@ -103,8 +103,8 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
     }
 
     /**
-     * Sets those of {@link #PINNED_CONFIGS} that the topic does not set itself, as on a topic that an earlier release created. A value that
-     * somebody set on the topic stays. The earlier release needed no ACL to alter configs, so a failure to set them is only logged.
+     * Sets those of {@link #PINNED_CONFIGS} that the topic does not set itself. A value that
+     * somebody set on the topic stays. Using the topic needs no ACL to alter configs, so a failure to set them is only logged.
      */
     public void pinMissingConfigs() {
         List<AlterConfigOp> missing = readConfig().stream()

@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * consent covers such a write for the whole cluster, and must not extend to a topic that goes offline after the review.
  */
 public final class OfflineTopics {
-    /** The optional field of a ticket that lists the topics. Tickets of earlier releases lack it. */
+    /** The optional field of a ticket that lists the topics. A ticket without it stays valid. */
     public static final String FIELD = "offlineTopics";
 
     private OfflineTopics() {}

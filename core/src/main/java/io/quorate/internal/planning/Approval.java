@@ -86,7 +86,7 @@ public final class Approval {
         return this;
     }
 
-    /** Accepts a differing fact if its approved value is the one in the map, which holds the facts as an earlier release worded them. */
+    /** Accepts a differing fact if its approved value is the one in the map, which holds the facts in the wording of stored tickets. */
     public Approval toleratingEarlierWording(Map<String, String> facts) {
         return tolerating(
                 (subject, approved) -> approved.isPresent() && approved.get().equals(facts.get(subject)));
@@ -141,12 +141,12 @@ public final class Approval {
      * agree.
      *
      * @param facts the facts of the current plan
-     * @param unhiddenFacts the same facts with nothing hidden, as an earlier release may have written them
+     * @param unhiddenFacts the same facts with nothing hidden, as a stored ticket may have them
      */
     public List<String> differences(SortedMap<String, String> facts, Map<String, String> unhiddenFacts, String ticket) {
         return StoredPlanJson.read(ticket, stored -> {
             SortedMap<String, String> approved = stored.facts();
-            // An earlier release may have stored in plain text a value that the current plan hides. Such a value counts
+            // A stored ticket may have in plain text a value that the current plan hides. Such a value counts
             // as equal if it matches the current value before hiding.
             approved.replaceAll((subject, value) ->
                     value.equals(unhiddenFacts.get(subject)) ? facts.getOrDefault(subject, value) : value);
@@ -182,7 +182,7 @@ public final class Approval {
     /** Describes the edited fields of the ticket or, if there are none, the terms of the current plan that the ticket lacks. */
     private List<String> differencesBesideFacts(StoredPlanJson stored) {
         if (!stored.get(Checksums.FIELD_NAME).isPresent()) {
-            // Earlier releases wrote neither checksums nor terms. Terms without checksums therefore show an edit.
+            // A ticket without checksums has no terms either. Terms without checksums therefore show an edit.
             return stored.get(TERMS_FIELD).isPresent()
                     ? List.of("checksums: removed after the plan was made")
                     : List.of();

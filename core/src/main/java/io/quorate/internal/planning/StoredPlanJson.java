@@ -32,7 +32,7 @@ import org.apache.kafka.common.Uuid;
  * also convert each entry as soon as it has been read, so that those limits apply to one entry at a time. Not thread-safe.
  */
 public final class StoredPlanJson {
-    /** The version in the field {@code format}. Raise it when an earlier release would misread what this one writes. */
+    /** The version in the field {@code format}. Raise it when a reader of the current format would misread what is written. */
     public static final int FORMAT = 1;
 
     private static final JsonFactory PARSER_FACTORY = JsonTree.parserFactoryBuilder()

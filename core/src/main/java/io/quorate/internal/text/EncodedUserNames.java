@@ -9,7 +9,7 @@ import java.util.Set;
 
 /**
  * The percent-encoded form in which Kafka stores the name of a user in ZooKeeper, such as {@code ops%40corp} for {@code ops@corp}. Older
- * brokers, such as 3.3, list SCRAM users in this form, and earlier releases of Quorate wrote it to backups and exported policies.
+ * brokers, such as 3.3, list SCRAM users in this form, and stored backups and exported policies can have it.
  */
 public final class EncodedUserNames {
     private EncodedUserNames() {}

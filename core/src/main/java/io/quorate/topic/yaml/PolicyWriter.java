@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Writes policies as the YAML that {@link PolicyReader} reads. */
 final class PolicyWriter {
-    /** Also tells this file from an {@link #isEarlierExport earlier export}, so that whatever is added to it is checked. */
+    /** Also tells this file from an {@link #isEarlierExport export without a comment}, so that whatever is added to it is checked. */
     private static final String HEADER = "# A policy file for Quorate.\n";
 
     private PolicyWriter() {}
@@ -47,7 +47,7 @@ final class PolicyWriter {
         return comparable(text).equals(comparable(YamlPolicyText.of(root(policy))));
     }
 
-    /** Returns the lines of a text, sorted from {@code quotas:} on, because earlier releases wrote the keys of a quota in any order. */
+    /** Returns the lines of a text, sorted from {@code quotas:} on, because an export without a comment has a quota's keys in any order. */
     private static List<String> comparable(String text) {
         List<String> lines =
                 new ArrayList<>(text.replace("\uFEFF", "").strip().lines().toList());

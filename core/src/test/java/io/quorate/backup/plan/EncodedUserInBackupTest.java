@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Earlier releases saved the percent-encoded names by which older brokers list SCRAM users. */
+/** A stored backup can have the percent-encoded names by which older brokers list SCRAM users. */
 class EncodedUserInBackupTest {
     private final SimulatedCluster source = new SimulatedCluster("one", 3);
     private final SimulatedCluster target = new SimulatedCluster("one", 3);

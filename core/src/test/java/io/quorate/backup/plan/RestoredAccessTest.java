@@ -237,7 +237,7 @@ class RestoredAccessTest {
         target.acls.clear();
 
         assertThatThrownBy(() -> plan(ACCEPTING).requireSameAs(harmless)).hasMessageContaining("needs consent now");
-        // Earlier releases did not list these risks.
+        // A ticket without riskyAccess does not list these risks.
         plan(ACCEPTING).requireSameAs(new Approval().writeTicket(withoutRisks));
     }
 

@@ -138,7 +138,7 @@ class EncodedUserNamesTest {
         assertThat(reads).hasValue(1);
     }
 
-    /** Earlier releases exported the encoded name. */
+    /** A stored export can have the encoded name. */
     @ParameterizedTest
     @ValueSource(strings = {"ops@corp", "ops%40corp"})
     void aPolicyFindsTheUser(String declared) {

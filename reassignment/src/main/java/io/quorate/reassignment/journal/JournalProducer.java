@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The transactional producer of a {@link TopicSession}. It chooses the {@code transactional.id}, and fences the earlier owner.
  *
- * <p>Earlier releases use one id for all journals of a cluster, the <em>shared id</em>. The default topic keeps it. Any other topic has an
+ * <p>An owner may use one id for all journals of a cluster, the <em>shared id</em>. The default topic keeps it. Any other topic has an
  * id of its own, and a header marks the records that are written with it. That tells the next owner which id to fence: fencing the shared
  * id without need would end a run in the default topic.
  */
@@ -83,7 +83,7 @@ final class JournalProducer {
             if (id == Id.SHARED || !AdminErrors.isMissingAcl(e)) {
                 throw e;
             }
-            // An ACL for exactly the shared id was enough for earlier releases, and must stay so.
+            // An ACL for exactly the shared id must stay enough.
             LOGGER.warn(
                     "The journal in topic {} shares its transactional id with the journals in other topics, so they can fence each"
                             + " other. To prevent that, allow WRITE on transactional ids with the prefix quorate-reassignment-.",

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * any topic but the default one, a slash and the topic's name follow, so journals in different topics do not fence each other. A journal
  * still uses the shorter id, and so fences a run in the default topic, if its principal may use only that id, or to fence an
  * earlier owner that may have used it: one that has written the last record with it, or has lost its lease while the journal was empty.
- * An earlier release cannot fence an owner with the longer id, so update all tools that share a topic together.
+ * A tool that knows only the shared id cannot fence the longer one, so update all tools that share a topic together.
  *
  * <p>If the topic does not exist, the journal creates it with one partition and three replicas. If the cluster has fewer than three
  * brokers, the topic gets one replica per broker. The topic's {@code min.insync.replicas} is one less than its replication factor, but at

@@ -148,7 +148,7 @@ class TopicJournalIT {
         }
     }
 
-    /** Does what an earlier release does when it opens a journal in any topic. */
+    /** Opens a journal in any topic as a tool does that knows only the shared id. */
     private static void fenceSharedId(String clusterId) {
         cluster.admin()
                 .fenceProducers(List.of("quorate-reassignment-" + clusterId))

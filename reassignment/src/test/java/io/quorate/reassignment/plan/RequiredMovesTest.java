@@ -83,7 +83,7 @@ class RequiredMovesTest {
                         .racks(RackRule.STRICT)
                         .build());
 
-        // An earlier release made this plan for BEST_EFFORT, and wrote no terms or checksums.
+        // A ticket without terms or checksums can have this plan for BEST_EFFORT.
         String earlier = repairing.toJson().replaceAll("(?s),\\s*\"pending\".*", "}");
         ReassignmentPlan restored = Tickets.restore(earlier.replace("STRICT", "BEST_EFFORT"), state);
 

@@ -17,7 +17,7 @@ final class ItemIds {
 
     private static final int RANGES = Integer.MAX_VALUE / Ledger.IDS - 1;
 
-    /** Above the ids that {@link #reserveLowest} gives to a thousand checks, which earlier releases used on every cluster. */
+    /** Above the ids that {@link #reserveLowest} gives to a thousand checks, which a shared cluster may have seen too. */
     private static final int LOWEST_BY_CLOCK = 1_001 * Ledger.IDS;
 
     private static final int IDS_BY_CLOCK = Integer.MAX_VALUE - Ledger.IDS - LOWEST_BY_CLOCK;

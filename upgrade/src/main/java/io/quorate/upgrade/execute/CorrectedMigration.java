@@ -54,7 +54,7 @@ final class CorrectedMigration {
     }
 
     /**
-     * Refuses changed settings that fail their checks. A run has no digest if a rollback, a finalization or an earlier release began it.
+     * Refuses changed settings that fail their checks. A journal may lack the digest, as when a rollback or a finalization began the run.
      * Its settings then count as changed if a controller's file shows that, and for a start also in the first phase, where a refusal leaves
      * nothing half done.
      */

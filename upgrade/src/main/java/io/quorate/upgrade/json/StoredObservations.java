@@ -38,7 +38,7 @@ final class StoredObservations {
     }
 
     private static Observation parseWords(PreflightCheck check, String line) {
-        // Only earlier releases have written findings of CLIENT_BREAK.
+        // Findings of CLIENT_BREAK occur only in stored plans.
         if (check == PreflightCheck.DATA_LOSS || check == PreflightCheck.CLIENT_BREAK) {
             int end = line.lastIndexOf(Observation.TOPICS_LABEL);
             return end < 0

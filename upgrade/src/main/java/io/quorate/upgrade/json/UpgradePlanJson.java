@@ -28,9 +28,9 @@ import java.util.Map;
 public final class UpgradePlanJson {
     /** The first format. A new format number is needed whenever a reader of the older format could not read the newer one. */
     static final int FORMAT = 1;
-    /** Format 1 with secrets left out. An earlier release must refuse it, because it would configure the placeholder. */
+    /** Format 1 with secrets left out. A reader of format 1 must refuse it, because it would configure the placeholder. */
     static final int WITHOUT_SECRETS = 2;
-    /** Adds chosen nodes, and changes for a role or a node. An earlier release must refuse it, because it would ignore them. */
+    /** Adds chosen nodes, and changes for a role or a node. A reader of lower formats must refuse it, because it would ignore them. */
     static final int SCOPED = 3;
 
     private static final JsonFactory JSON = JsonTree.parserFactoryBuilder()

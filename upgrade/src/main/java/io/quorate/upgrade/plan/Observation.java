@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * One thing that a preflight check saw. Its {@link #line()} is stored in plans, tickets and journals, and is compared with the lines of
- * earlier releases, so its words cannot change.
+ * stored plans, so its words cannot change.
  *
  * @param type what kind of line it is
  * @param text what was seen, without the label of its type and without the topics

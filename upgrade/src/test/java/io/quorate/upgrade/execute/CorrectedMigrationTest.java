@@ -254,7 +254,7 @@ class CorrectedMigrationTest {
         operator.afterCall = call -> {};
     }
 
-    /** Makes the journal that of an earlier release. */
+    /** Makes the journal one without a digest. */
     private void removeDigest() {
         UpgradeJournal earlier = new MemoryUpgradeJournal();
         try (JournalSession session = earlier.open(SimulatedCluster.ID)) {

@@ -38,7 +38,7 @@ class FailedCallTest {
             "brokersNotFollowing",
             "deleteProbeTopic");
 
-    /** Earlier releases ran without these reads, so a run must not need their ACLs. */
+    /** These reads are optional, so a run must not need their ACLs. */
     private static final Set<String> OPTIONAL = Set.of(
             "metricsSubscriptions", "staticSettings", "logSizes", "highWatermarksWithin", "scramMechanismsByUser");
 

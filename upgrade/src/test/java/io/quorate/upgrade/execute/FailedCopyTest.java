@@ -88,7 +88,7 @@ class FailedCopyTest {
         assertAllRunWith("num.io.threads", "9");
     }
 
-    /** Earlier releases had no other way to say so than an exception without a cause. A decorator may wrap it. */
+    /** A lifecycle may say so with an exception without a cause. A decorator may wrap it. */
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, true"})
     void aLifecycleThatKeepsNoCopiesOnlyCausesAWarning(boolean namesCause, boolean isWrapped) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The brokers' only listener requires a login. A run that declares PLAINTEXT stands for one that an earlier release began with the default
+ * The brokers' only listener requires a login. A run that declares PLAINTEXT stands for a stored one that began with the default
  * listener, because both write the same files and the same journal.
  */
 class MigrationControllerPortTest {

@@ -236,7 +236,7 @@ class MigrationWayBackTest {
         operator.run(plan, Mode.ROLL_BACK, Outcome.ROLLED_BACK);
     }
 
-    /** Earlier releases did not record whether a controller's file has the migration flag. */
+    /** This journal does not record whether a controller's file has the migration flag. */
     private void omitRecordsOfTheFlag() {
         operator.journal = new FaultyJournal(operator.journal) {
             @Override

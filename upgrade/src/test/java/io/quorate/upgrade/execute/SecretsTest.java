@@ -234,7 +234,7 @@ class SecretsTest {
         assertThat(Files.readString(file())).doesNotContain(SECRET);
     }
 
-    /** An earlier release hid the password, and wrote the value of the plugin's key. */
+    /** The stored record hides the password, and has the value of the plugin's key. */
     @Test
     @Tag("sweep")
     void aRunAndATicketThatShowAValueWhichIsHiddenNowStillApply() {

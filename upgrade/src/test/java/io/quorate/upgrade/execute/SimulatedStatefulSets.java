@@ -39,7 +39,7 @@ final class SimulatedStatefulSets implements BrokerLifecycle {
     /** The call fails at this stop, counted from 1, when the template is changed already. */
     int failingStop;
 
-    /** Whether the lifecycle is told of releases. Earlier releases of Quorate did not tell it. */
+    /** Whether the lifecycle is told of releases. If not, its history has no found releases. */
     boolean isTold = true;
 
     /** Whether the call fails before it has recorded or changed anything. */

@@ -165,7 +165,7 @@ class RestartSettingsIT {
                     shorter.override(PreflightCheck.DATA_LOSS, "exported").build());
             assertThat(filed.previousSettings()).containsOnlyKeys("1/log.retention.hours");
             approved.requireSameAs(filed.toJson());
-            // Earlier releases filed a blocked plan without previous values.
+            // The ticket of a blocked plan may lack previous values.
             approved.requireSameAs(UpgradePlanBuilder.copyOf(filed)
                     .previousSettings(Map.of())
                     .build()

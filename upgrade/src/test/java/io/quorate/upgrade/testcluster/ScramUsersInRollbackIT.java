@@ -83,7 +83,7 @@ class ScramUsersInRollbackIT {
         }
     }
 
-    /** Gives the controllers Kafka's default, as in a migration that was started by hand or by an earlier release. */
+    /** Gives the controllers Kafka's default, as in a migration that was started by hand. */
     private static MigrationPlan withHourlySnapshots(MigrationPlan plan) {
         MigrationRequest.Builder request = MigrationRequest.to(plan.request().controllers())
                 .listener(plan.request().listener(), plan.request().protocol())

@@ -304,7 +304,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
 
     private void cancel(JournalSession session, MoveTable wanted, ClusterState state, Map<TopicPartition, Fate> fates) {
         RunHistory history = RunHistory.of(session);
-        // Earlier releases did not record the topic ids of copies that a run had adopted, so those are not cancelled.
+        // Adopted copies are not cancelled if the journal lacks their topic ids.
         inFlight(session, Ongoing.in(state)).keySet().stream()
                 .filter(found -> history.route(found.partition()).isEmpty() && !wanted.wantsToKeep(found))
                 .forEach(found -> fates.put(found.partition(), Fate.CONTINUES));

@@ -116,7 +116,7 @@ public final class RunHistory {
         }
     }
 
-    /** Earlier releases wrote no amendments. There, a last step to a broker that the plan does not name is a reroute. */
+    /** In a journal without amendments, a last step to a broker that the plan does not name is a reroute. */
     private void amendRouteFromStep(Route route, PartitionMove step) {
         if (!route.own().containsAll(step.to()) || !route.own().containsAll(step.from())) {
             boolean rerouted = !route.own().containsAll(step.adding())

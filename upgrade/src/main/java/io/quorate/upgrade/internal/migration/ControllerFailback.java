@@ -230,7 +230,7 @@ final class ControllerFailback {
         return scope.brokers().stream()
                 .filter(node -> context.journal()
                         .intentOfAnyRun(JournalKey.stuckLeader(node))
-                        // The marks of earlier releases have no value.
+                        // A stored mark may have no value.
                         .filter(values -> Boolean.parseBoolean(values.getOrDefault("stuck", "true")))
                         .isPresent())
                 .collect(Collectors.toSet());

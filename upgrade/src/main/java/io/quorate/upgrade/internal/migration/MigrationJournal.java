@@ -136,7 +136,7 @@ public record MigrationJournal(RunJournal journal) {
         return journal.runValue(SAVED_BY).isEmpty() ? journal.runId() : journal.runValue(SAVED_BY);
     }
 
-    /** The brokers when the run began. Journals of earlier releases do not record them, so the plan's brokers are the fallback. */
+    /** The brokers when the run began. In a journal without them, the plan's brokers are the fallback. */
     Set<Integer> initialBrokers(MigrationPlan plan) {
         String recorded = journal.runValue(BROKERS);
         return recorded.isEmpty()

@@ -29,7 +29,7 @@ public final class NodesOfRun {
     /**
      * Returns the plan with the run's brokers and interrupted nodes, or unchanged if it has them all.
      *
-     * @param savedPlan the plan of the run's latest call, which knows the roles. Journals of earlier releases lack it, and a node that a
+     * @param savedPlan the plan of the run's latest call, which knows the roles. A journal may lack it, and a node that a
      *     plan does not show is then taken for a broker
      */
     public static UpgradePlan addTo(UpgradePlan plan, RunJournal run, Supplier<Optional<UpgradePlan>> savedPlan) {

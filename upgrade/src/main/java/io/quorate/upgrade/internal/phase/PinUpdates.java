@@ -85,7 +85,7 @@ record PinUpdates(RunContext context) {
     /** Writes the pending changes, normally the shortenings, if {@link PinRules} allows them for the files that the brokers have loaded. */
     void applyPendingAfterRolls() {
         for (PinChange pin : pendingChanges()) {
-            // A corrected plan may have given the files another time, and an earlier release of Quorate planned its
+            // A corrected plan may have given the files another time, and a stored plan may have chosen its
             // changes by other rules.
             if (new PinRules(readBrokerSettings(), context.plan()::change).allows(pin)) {
                 writeIfUnchanged(pin);
@@ -142,7 +142,7 @@ record PinUpdates(RunContext context) {
 
     /** Ends the run if a pin still has to be raised for the request's time to take effect. The plan can lack such a raise in two cases. */
     private void requireRaisesInEffect(PinRules rules) {
-        // First case: an earlier release of Quorate began the run without journaling the pin. It can be recognized only
+        // First case: the run's journal has no record of the pin. It can be recognized only
         // by comparing it with the files as they were before the run.
         Map<Integer, BrokerSettings> settingsBeforeRun = new TreeMap<>(rules.brokers());
         settingsBeforeRun.replaceAll(
@@ -248,7 +248,7 @@ record PinUpdates(RunContext context) {
 
     /**
      * Warns if one of a pin's journaled times is left after the rollback, and is shorter than the files of all brokers that use it. That
-     * happens if the plan was made after a shortening by hand, or if an earlier release of Quorate has lost the original time to a
+     * happens if the plan was made after a shortening by hand, or if a journal with only the latest change has lost the original time to a
      * corrected plan. It does not end the run, because the journal cannot show whether the operator wants the shorter time.
      */
     private void warnIfShorterThanFiles(PinChange pin, Map<Integer, BrokerSettings> brokers) {
@@ -393,7 +393,7 @@ record PinUpdates(RunContext context) {
                 .orElse(pin.from());
     }
 
-    /** Returns the pin's time before the run's first change of it. Journals of earlier releases have only that of the latest change. */
+    /** Returns the pin's time before the run's first change of it. A journal may have only that of the latest change. */
     private long originalTime(PinChange pin) {
         return context.journal()
                 .intent(JournalKey.PINS)

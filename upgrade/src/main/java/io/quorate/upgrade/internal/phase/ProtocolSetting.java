@@ -19,7 +19,7 @@ record ProtocolSetting(RunJournal journal) {
         return journal.nodesWithStopIntent().stream().anyMatch(journal::mayLackProtocolSetting);
     }
 
-    /** Must precede the intent of the broker's update, which would otherwise look like that of an earlier release. */
+    /** Must precede the intent of the broker's update, which would otherwise look like one in a journal without this entry. */
     void recordPresentUnlessRemoved(int broker) {
         if (!journal.mayLackProtocolSetting(broker)) {
             recordPresent(broker);

@@ -272,7 +272,7 @@ public final class ReadBack {
         ConfigChange change = context.plan().change(nodeId);
         Set<String> keys = Changes.keys(change);
         boolean wasRestarted = context.journal().nodesWithStopIntent().contains(nodeId);
-        // A rollback that an earlier release began has no such mark, but it has no previous values either.
+        // A rollback whose journal has no such mark has no previous values either.
         if (context.journal().runValue(RunJournal.SETTINGS_REMAIN).isEmpty()) {
             PreviousSettings previous = new PreviousSettings(context, nodeId);
             if (!wasRestarted

@@ -48,7 +48,7 @@ record SavedAccessSettings(RunContext context, int node) {
     /** The prefix of the value that the run wrote before the last one. The rollback of a migration passes through it. */
     private static final String WRITTEN_EARLIER_PREFIX = "given earlier ";
 
-    /** Marks an entry that names every access key which the run writes. Earlier releases named only those of the authorizer. */
+    /** Marks an entry that names every access key which the run writes. An unmarked entry names only those of the authorizer. */
     private static final String NAMES_ALL_WRITTEN_KEYS = "namesAllGivenKeys";
 
     /**

@@ -311,7 +311,7 @@
  *
  * <ul>
  *   <li>Keep the steps as an explicit sequence in {@link NodeRoller}. A new check gets a place in it, and a row above.
- *   <li>The names of journal actions, and the keys and values of their entries, are a stored format. A run of an earlier release must still
+ *   <li>The names of journal actions, and the keys and values of their entries, are a stored format. Every stored run must still
  *       resume.
  *   <li>A false diagnosis must do no harm. A revert is another restart, so it needs evidence against the run's own change. Without that
  *       evidence, block and leave the node running.

@@ -21,7 +21,7 @@ public record Restart(
     static final Restart NOT_BEGUN = new Restart(Step.NEVER, Step.NEVER, Step.NEVER, Map.of(), false, false);
     static final String START_ID = "startId";
 
-    /** In the intent to stop a node that is down already, and not because of this run. Journals of earlier releases lack it. */
+    /** In the intent to stop a node that is down already, and not because of this run. A journal may lack it. */
     public static final String FOUND_DOWN = "foundDown";
 
     /**

@@ -166,7 +166,7 @@ public final class RunJournal {
                 mode = Optional.empty();
                 wasStarted = false;
                 outcome = Optional.empty();
-                // An earlier release of Quorate may have written secrets into the plan key. They are hidden in memory,
+                // A stored plan key may have secrets in it. They are hidden in memory,
                 // so that they reach no message and the key still matches its plan. The stored record stays as it is.
                 runValues.putAll(PlanKeys.hideExposedSecrets(record.values()));
                 runValues.forEach(this::decodeInheritedIntent);
@@ -268,7 +268,7 @@ public final class RunJournal {
             runValues.put(PlanKeys.PLAN_KEY, record.value(PlanKeys.PLAN_KEY));
             runValues.put(PlanKeys.SECRETS_DIGEST, record.value(PlanKeys.SECRETS_DIGEST));
             runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
-            // As for RUN_BEGUN: an earlier release of Quorate may have written this plan key with secrets in it.
+            // As for RUN_BEGUN: this plan key may have secrets in it.
             runValues.putAll(PlanKeys.hideExposedSecrets(Map.copyOf(runValues)));
             histories.replaceAll((_, history) -> history.afterCorrectedPlan());
             approvals.clear();
@@ -307,7 +307,7 @@ public final class RunJournal {
         return outcome.equals(Optional.of(Outcome.ABANDONED));
     }
 
-    /** Why the latest call ended; empty if it has not ended, or has succeeded. Earlier releases stored the reasons only as one text. */
+    /** Why the latest call ended; empty if it has not ended, or has succeeded. A journal may have the reasons only as one text. */
     public synchronized List<String> endReasons() {
         List<String> reasons = new ArrayList<>();
         while (endValues.containsKey(REASON_PREFIX + reasons.size())) {
@@ -382,7 +382,7 @@ public final class RunJournal {
 
     /**
      * Whether the finalization of a ZooKeeper upgrade may have removed {@code inter.broker.protocol.version} from the broker's settings.
-     * Earlier releases write no entry for that, so without one, any attempt to update the broker counts.
+     * In a journal without an entry for that, any attempt to update the broker counts.
      */
     public synchronized boolean mayLackProtocolSetting(int broker) {
         Restart.Step update = node(broker).restart(Roll.Purpose.PROTOCOL).update();
@@ -394,7 +394,7 @@ public final class RunJournal {
 
     /**
      * Whether the finalization of a migration, in this run or an earlier one, may have left the controller's file without the migration
-     * flag. Earlier releases write no entry for that, so the fallback is a change of the file after which no revert has started the
+     * flag. In a journal without an entry for that, the fallback is a change of the file after which no revert has started the
      * controller. Only that start shows that the revert has restored the file.
      */
     public synchronized boolean mayLackMigrationFlag(int controller) {

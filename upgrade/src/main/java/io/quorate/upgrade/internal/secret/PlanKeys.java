@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
  * set 2/a=c}.
  *
  * <p>When a call opens the journal, the key decides whether its plan continues the unfinished run, corrects it, or is another plan. A
- * secret value is hidden in the key, and compared by a digest that is stored next to it. Earlier releases wrote some secret values into the
- * key, so their records are converted when they are read. Otherwise the secrets would reach messages, and the plan would no longer match
+ * secret value is hidden in the key, and compared by a digest that is stored next to it. A stored record may have secret values in the
+ * key, so it is converted when it is read. Otherwise the secrets would reach messages, and the plan would no longer match
  * its run.
  */
 public final class PlanKeys {
@@ -96,7 +96,7 @@ public final class PlanKeys {
         return settings;
     }
 
-    /** The secrets that a run's first record holds in plain text. There are none unless an earlier release, which hid fewer, wrote it. */
+    /** The secrets that a run's first record holds in plain text. There are none if its key has every secret hidden. */
     public static Secrets exposedSecrets(Map<String, String> runValues) {
         Map<String, String> set = assignedValues(runValues.getOrDefault(PLAN_KEY, ""));
         set.values().removeIf(Secrets.HIDDEN::equals);

@@ -116,7 +116,7 @@ public final class Secrets {
                         .toList();
     }
 
-    /** Like {@link #hide}, but also hides the values of plugins' settings, as an earlier release did. Its tickets must still match. */
+    /** Like {@link #hide}, but also hides the values of plugins' settings, because a ticket that hides those must still match. */
     public static SortedMap<String, String> hideSecretsAndPluginValues(Map<String, String> settings) {
         SortedMap<String, String> shown = hide(settings);
         shown.replaceAll((key, value) -> isPluginText(key, value) ? HIDDEN : value);

@@ -75,7 +75,7 @@ final class ImageHistory {
                         .isPresent();
     }
 
-    /** Earlier releases of Quorate, which wrote no found releases, recorded every tag as the release without comparing it with Kafka. */
+    /** A history without found releases has every tag as the release, without a comparison with Kafka. */
     private boolean hasConfirmedTag(String image) {
         return annotations.containsKey(FOUND_RELEASES)
                 && new KafkaImage(image)
@@ -113,7 +113,7 @@ final class ImageHistory {
 
     /**
      * Whether the template was changed from the former image, and nothing reliable is known of that image. That is so if the change was
-     * made without {@link #recordFoundRelease}, as by earlier releases of Quorate.
+     * made without {@link #recordFoundRelease}.
      */
     boolean lacksPreviousRelease(KafkaContainerSpec template, KafkaVersion previous) {
         String currentImage = template.image();

@@ -41,8 +41,8 @@ import java.util.stream.Stream;
  * Runs the preflight checks of a {@link MigrationPlan}: those of a restart of every broker, and those of the migration itself. The checks
  * of what the metadata copy needs are skipped once the copy is known to be done.
  *
- * <p>A check that an earlier release did not make may fail only before the controllers run, as with {@link #addFailedUnlessBegun}, so
- * that it never blocks a migration which that release has begun.
+ * <p>A check that a stored run may lack can fail only before the controllers run, as with {@link #addFailedUnlessBegun}, so
+ * that it never blocks a migration which began without it.
  */
 final class MigrationPreflight {
     static final ReleaseLine BRIDGE = new ReleaseLine(3, 9);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Formats a preflight finding. Its lines are stored in plans, tickets and journals, and are compared with those of earlier releases, so
+ * Formats a preflight finding. Its lines are stored in plans, tickets and journals, and are compared with the stored ones, so
  * their words cannot change. Where those words are unclear, the text for a reader replaces them.
  */
 public final class FindingText {

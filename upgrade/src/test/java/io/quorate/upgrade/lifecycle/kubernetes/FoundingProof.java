@@ -44,7 +44,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  * <ul>
  *   <li>{@code static}: a first start, a start after a full stop, and a replaced volume.
  *   <li>{@code tls}: with a dynamic quorum, certificates and an authorizer, a first start, a replaced volume, and a growth to five voters.
- *   <li>{@code released}: a cluster that runs from the manifests of 6597e731 gets today's, and a rolling restart.
+ *   <li>{@code released}: a cluster that runs from manifests without a founding permit gets today's, and a rolling restart.
  * </ul>
  */
 record FoundingProof(ControlPlane plane, KubernetesClient kubernetes, LocalKubelet kubelet, Path directory) {

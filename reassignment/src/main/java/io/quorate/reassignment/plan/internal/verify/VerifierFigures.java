@@ -105,7 +105,7 @@ final class VerifierFigures {
     }
 
     /**
-     * Whether the plan need not repair racks. Stored plans of earlier releases did repair them for these goals, and remain valid. So racks
+     * Whether the plan need not repair racks. A stored plan that repairs them for these goals remains valid. So racks
      * still count as forcing for a partition from which the plan removes a replica that could have stayed.
      */
     private boolean maySkipRackRepairs() {
