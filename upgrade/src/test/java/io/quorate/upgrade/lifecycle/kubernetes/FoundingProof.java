@@ -164,7 +164,7 @@ record FoundingProof(ControlPlane plane, KubernetesClient kubernetes, LocalKubel
             witness.assertWhole(NODES);
             assertThat(witness.voters()).isEqualTo(voters);
             System.out.println(
-                    "A cluster from the manifests of 6597e731 restarted from today's without a permit, with the same voters.");
+                    "A cluster from manifests without a founding permit restarted from the current ones, with the same voters.");
         }
     }
 
@@ -263,7 +263,7 @@ record FoundingProof(ControlPlane plane, KubernetesClient kubernetes, LocalKubel
 
     /** That release rendered them from the same topology, but with the ports 2100N and 2200N for node N. */
     private static String releasedManifests(ClusterTopology topology) throws IOException {
-        try (InputStream stored = FoundingProof.class.getResourceAsStream("manifests-6597e731.yaml")) {
+        try (InputStream stored = FoundingProof.class.getResourceAsStream("manifests-without-permit.yaml")) {
             String yaml = new String(stored.readAllBytes(), StandardCharsets.UTF_8);
             for (TopologyNode node : topology.nodes().values()) {
                 yaml = yaml.replace(
