@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams the records of CSV through FastCSV, within the limits of {@code docs/limits.md}. The input is UTF-8, unless a byte order mark says
- * otherwise. FastCSV decodes invalid bytes as U+FFFD, so users' files are read through {@link CsvTable}, which refuses those. Not
+ * Streams the records of CSV through FastCSV, within the limits of {@code docs/input-limits.md}. The input is UTF-8, unless a byte order
+ * mark says otherwise. FastCSV decodes invalid bytes as U+FFFD, so users' files are read through {@link CsvTable}, which refuses those. Not
  * thread-safe.
  */
 public final class CsvRecords {
