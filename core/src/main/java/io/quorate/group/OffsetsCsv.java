@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import io.quorate.internal.file.CsvRow;
 import io.quorate.internal.file.CsvTable;
+import io.quorate.internal.file.CsvText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -31,10 +32,20 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>A file that names groups must name one on every row, so merged cells are rejected. Only in a file without a header may the first rows
  * have a blank group: they belong to the group with an empty id, which old clients can use.
+ *
+ * <p>A spreadsheet would evaluate a group id that begins with {@code =}, {@code +}, {@code -} or {@code @}. An export with such an id
+ * therefore has the header {@code escaped_group,topic,partition,offset}, and an apostrophe before each id that does not begin with an ASCII
+ * letter, a digit or an underscore. The apostrophe is removed only under that header, so keep the header when you edit the file. Kafka's
+ * script cannot read such a file; give it one file for each group, from {@link #of(ResetPlan)}.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");
     private static final String GROUP = "group";
+
+    /** No character can mark an escaped id, because any may begin a real id, and other files have those as they are. */
+    private static final String ESCAPED_GROUP = "escaped_group";
+
+    private static final Pattern SAFE_START = Pattern.compile("\\w");
 
     private OffsetsCsv() {}
 
@@ -86,15 +97,22 @@ public final class OffsetsCsv {
      * Returns CSV text with the offsets that several plans would commit.
      *
      * @param plans the plans
-     * @return lines of {@code group,topic,partition,offset}
+     * @return lines of {@code group,topic,partition,offset}, below a header only if a group id has to be escaped
      * @throws IllegalArgumentException if a plan is refused for any reason except that the group has active members. Also thrown if the
      *     export could be incomplete, because a group may have committed offsets in topics that the principal is not authorized to describe
      */
     public static String of(List<ResetPlan> plans) {
+        boolean escapes = plans.stream()
+                .anyMatch(plan -> CsvText.startsFormula(plan.request().groupId()));
         return plans.stream()
                 .sorted(Comparator.comparing(plan -> !isBlank(plan.request().groupId())))
-                .map(plan -> lines(plan, quoted(plan.request().groupId()) + ","))
-                .collect(Collectors.joining());
+                .map(plan -> {
+                    String group = plan.request().groupId();
+                    return lines(
+                            plan,
+                            quoted(escapes && !SAFE_START.matcher(group).lookingAt() ? "'" + group : group) + ",");
+                })
+                .collect(Collectors.joining("", escapes ? ESCAPED_GROUP + ",topic,partition,offset\n" : "", ""));
     }
 
     private static String lines(ResetPlan plan, String prefix) {
@@ -114,7 +132,7 @@ public final class OffsetsCsv {
     }
 
     private static String quoted(String text) {
-        return PLAIN.matcher(text).matches() ? text : "\"" + text.replace("\"", "\"\"") + "\"";
+        return PLAIN.matcher(text).matches() ? text : CsvText.quoted(text);
     }
 
     private static Map<String, ResetTarget.Offsets> parse(Path file, Optional<String> onlyGroup) throws IOException {
@@ -138,12 +156,11 @@ public final class OffsetsCsv {
 
     private static String namedGroup(CsvRow row, Set<String> earlierGroups) {
         String group = row.exactName(GROUP);
-        if (isBlank(group)
-                && (row.heading(GROUP).isPresent() || !earlierGroups.stream().allMatch(OffsetsCsv::isBlank))) {
+        if (isBlank(group) && (row.isUnderHeader() || !earlierGroups.stream().allMatch(OffsetsCsv::isBlank))) {
             throw new IllegalArgumentException("the group is blank; unmerge the cells, and name the group on every row"
                     + " (if its id is really empty, put its rows first in a file without a header)");
         }
-        return group;
+        return group.startsWith("'") && row.isHeaded(GROUP, ESCAPED_GROUP) ? group.substring(1) : group;
     }
 
     /** If the groups were in a column with an unknown name, the rows of the other groups would be taken for this one's. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.tools.consumer.group.CsvUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,12 @@ class OffsetsCsvTest {
                 "zählung",
                 "a;b;c;d",
                 "#a",
+                "=A1",
+                "-",
+                "'=A1",
+                "'",
+                "g\u00A0",
+                "a\0b",
                 "sep=;",
                 "\uFFFD",
                 "\uD83D\uDC00",
@@ -167,6 +174,60 @@ class OffsetsCsvTest {
     void aTopicMayBeNamedLikeANumber(@TempDir Path directory) throws IOException {
         assertThat(OffsetsCsv.read(Files.writeString(directory.resolve("a.csv"), "g,007,1,200\n")))
                 .isEqualTo(Map.of("g", new ResetTarget.Offsets(Map.of(new TopicPartition("007", 1), 200L))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"=A1", "+1", "-a", "@SUM(A1)", "\t=A1", "\r=A1", " =A1", "\uFF1DA1", "=IF(A1,\"a\",\"b\")"})
+    void noGroupIdBeginsAFormula(String formula, @TempDir Path directory) throws IOException {
+        List<String> groups = List.of(formula, "'" + formula, "", " ", "billing");
+        String text = OffsetsCsv.of(
+                groups.stream().map(group -> plan(group, List.of())).toList());
+
+        assertThat(text.split("\n")).allMatch(line -> line.matches("(?s)\"?['\\w].*"));
+        assertThat(OffsetsCsv.read(Files.writeString(directory.resolve("a.csv"), text)))
+                .containsOnlyKeys(groups);
+        // Kafka's script must not take an escaped id for another group.
+        assertThatThrownBy(() -> readAsKafkaDoes(text.lines().findFirst().orElseThrow()))
+                .rootCause()
+                .hasMessageContaining("from String \"partition\"");
+    }
+
+    @Test
+    void anEscapedFileSurvivesASpreadsheet(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("a.csv"), "Escaped Group;Topic;Partition;Offset\n'=A1;orders;0;7\n-a;orders;0;7\n");
+
+        assertThat(OffsetsCsv.read(file)).containsOnlyKeys("=A1", "-a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "group,topic,partition,offset\n"})
+    void otherFilesHaveTheirIdsAsTheyAre(String header, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("a.csv"), header + "\"'=A1\",orders,0,7\n\"=A1\",orders,0,7\n-a,orders,0,7\n");
+
+        assertThat(OffsetsCsv.read(file)).containsOnlyKeys("'=A1", "=A1", "-a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"billing", "a-b", "a=b", "'=A1", "a,\"b\"", "zählung"})
+    void kafkaReadsOrdinaryIdsAndEveryTopicName(String group) throws ReflectiveOperationException {
+        ResetPlan plan = ResetPlans.of(
+                ResetRequest.builder(group, SEVEN).build(),
+                List.of(new OffsetChange(new TopicPartition("-a", 0), OptionalLong.of(1), 7, 0, 9)),
+                List.of(),
+                List.of());
+
+        assertThat(readAsKafkaDoes(OffsetsCsv.of(List.of(plan))))
+                .extracting("group", "topic", "partition", "offset")
+                .containsExactly(group, "-a", 0, 7L);
+    }
+
+    /** Kafka's reader is a class of jackson-databind, which this module does not declare. */
+    private static Object readAsKafkaDoes(String line) throws ReflectiveOperationException {
+        Object reader =
+                CsvUtils.class.getMethod("readerFor", Class.class).invoke(null, CsvUtils.CsvRecordWithGroup.class);
+        return reader.getClass().getMethod("readValue", String.class).invoke(reader, line);
     }
 
     @Test

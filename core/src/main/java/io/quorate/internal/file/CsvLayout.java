@@ -48,13 +48,16 @@ record CsvLayout(Map<String, Integer> places, @Nullable Line header) {
 
     private static List<Integer> placesOf(String column, List<String> names) {
         Pattern spellings =
-                Pattern.compile(SPELLINGS.getOrDefault(column, column.replace("_", "")), Pattern.CASE_INSENSITIVE);
+                Pattern.compile(SPELLINGS.getOrDefault(column, withoutWordBreaks(column)), Pattern.CASE_INSENSITIVE);
         return IntStream.range(0, names.size())
-                .filter(place -> spellings
-                        .matcher(WORD_BREAKS.matcher(names.get(place)).replaceAll(""))
-                        .matches())
+                .filter(place ->
+                        spellings.matcher(withoutWordBreaks(names.get(place))).matches())
                 .boxed()
                 .toList();
+    }
+
+    static String withoutWordBreaks(String name) {
+        return WORD_BREAKS.matcher(name).replaceAll("");
     }
 
     /** Returns the layout of a file without a header: the columns are in the usual order, perhaps with empty ones between them. */

@@ -5,7 +5,6 @@ import io.quorate.internal.file.CsvRecords.Field;
 import io.quorate.internal.file.CsvRecords.Line;
 import io.quorate.internal.text.Text;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -38,10 +37,16 @@ public final class CsvRow {
         return layout.places().containsKey(column);
     }
 
-    /** Returns what the header calls a column; empty if the file has no header. */
-    public Optional<String> heading(String column) {
-        return Optional.ofNullable(layout.header())
-                .map(header -> field(header, column).text());
+    public boolean isUnderHeader() {
+        return layout.header() != null;
+    }
+
+    /** Returns whether the header gives a column this one of its names, in any case and with any word breaks. */
+    public boolean isHeaded(String column, String name) {
+        Line header = layout.header();
+        return header != null
+                && CsvLayout.withoutWordBreaks(field(header, column).text())
+                        .equalsIgnoreCase(CsvLayout.withoutWordBreaks(name));
     }
 
     /** Returns whether a column that the table does not read has this value. */

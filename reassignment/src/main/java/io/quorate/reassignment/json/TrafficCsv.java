@@ -2,6 +2,7 @@
 package io.quorate.reassignment.json;
 
 import io.quorate.internal.file.CsvTable;
+import io.quorate.internal.file.CsvText;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.reassignment.plan.TrafficRates;
 import java.io.CharConversionException;
@@ -37,7 +38,8 @@ public final class TrafficCsv {
     private TrafficCsv() {}
 
     /**
-     * Writes rates in UTF-8, sorted by topic and partition. Line breaks in a limitation become spaces.
+     * Writes rates in UTF-8, sorted by topic and partition. Line breaks in a limitation become spaces. A limitation may name
+     * groups, and is quoted if a spreadsheet could otherwise take a part of it for a formula.
      *
      * @param rates the rates
      * @param file the file to create or overwrite
@@ -46,7 +48,7 @@ public final class TrafficCsv {
     public static void write(TrafficRates rates, Path file) throws IOException {
         try (Writer out = Files.newBufferedWriter(file)) {
             for (String limitation : rates.limitations()) {
-                out.write("# " + LIMITATION + " " + limitation.replaceAll("\\R", " ") + "\n");
+                out.write(CsvText.comment(LIMITATION + " " + limitation) + "\n");
             }
             out.write(COLUMNS + "\n");
             for (var entry : ByPartition.sorted(rates.rates()).entrySet()) {

@@ -74,6 +74,17 @@ class TrafficCsvTest {
         assertThat(TrafficCsv.read(file())).isEqualTo(rates);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a,=A1", "a;@A1", "a\t+A1", "a, -b", "a,\"=A1\""})
+    void aGroupIdInALimitationDoesNotBecomeAFormula(String groups) throws IOException {
+        TrafficRates rates = RATES.withLimitations(List.of("Silent groups: " + groups + "."));
+        TrafficCsv.write(rates, file());
+
+        assertThat(Files.readAllLines(file()))
+                .contains("\"# limitation: Silent groups: " + groups.replace("\"", "\"\"") + ".\"");
+        assertThat(TrafficCsv.read(file())).isEqualTo(rates);
+    }
+
     @Test
     void aLineBreakInALimitationDoesNotBecomeARow() throws IOException {
         TrafficCsv.write(TrafficRates.of(Map.of()).withLimitations(List.of("one\r\na,0,1,1")), file());
