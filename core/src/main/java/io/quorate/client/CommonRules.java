@@ -9,14 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** The rules of {@link ClientAudit} for every client: C01 to C05, C08, C10, C11. */
 final class CommonRules {
     private static final String BOOTSTRAP = "bootstrap.servers";
     private static final String CONTROLLERS = "bootstrap.controllers";
-    private static final Pattern IP =
-            Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[?[0-9a-fA-F]*:[0-9a-fA-F:.%]*]?");
 
     private CommonRules() {}
 
@@ -122,7 +119,7 @@ final class CommonRules {
                 hosts.add(BootstrapAddresses.parseEntry(address).orElseThrow().host()));
         checkSingleHost(context, addresses, hosts);
         List<String> literals = hosts.stream()
-                .filter(host -> Hosts.isLoopback(host) || IP.matcher(host).matches())
+                .filter(host -> Hosts.isLoopback(host) || Hosts.isAddress(host))
                 .sorted()
                 .toList();
         if (!literals.isEmpty()) {
@@ -162,7 +159,7 @@ final class CommonRules {
             // C02 reports loopback, and the endpoint of a service stands for all its brokers.
             return;
         }
-        boolean surelyOne = IP.matcher(host).matches();
+        boolean surelyOne = Hosts.isAddress(host);
         context.report(
                 "C01",
                 surelyOne ? Severity.ERROR : Severity.WARNING,

@@ -3,7 +3,7 @@ package io.quorate.topology;
 
 import io.quorate.client.Severity;
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.text.Ipv6Addresses;
+import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Text;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ record NodesShareAddress(List<Integer> nodeIds, Endpoint address) implements Nod
     }
 
     private static Endpoint normalize(Endpoint address) {
-        String host = Ipv6Addresses.expanded(address.host()).toLowerCase(Locale.ROOT);
+        String host = Hosts.canonical(address.host()).toLowerCase(Locale.ROOT);
         return new Endpoint(host.equals("localhost") ? "127.0.0.1" : host, address.port());
     }
 

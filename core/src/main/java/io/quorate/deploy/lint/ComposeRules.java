@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.text.Hosts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,9 +41,9 @@ final class ComposeRules implements Rules {
 
         boolean includesAddressOf(Binding other) {
             return address.isEmpty()
-                    || address.equals(other.address)
-                    || (address.equals("0.0.0.0") && other.address.matches("[\\d.]+"))
-                    || (address.equals("::") && other.address.matches("\\p{XDigit}*:[\\p{XDigit}:]+"));
+                    || Hosts.canonical(address).equals(Hosts.canonical(other.address))
+                    || (address.equals("0.0.0.0") && Hosts.isIpv4(other.address))
+                    || (address.equals("::") && Hosts.isIpv6(other.address));
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.deploy.lint;
 
 import io.quorate.internal.config.NodeListeners;
 import io.quorate.internal.config.WrittenAddress;
+import io.quorate.internal.text.Hosts;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -143,7 +144,7 @@ final class ContradictionRules implements Rules {
                 .toList();
         return port.equals("0")
                 || (hosts.size() == 2
-                        && hosts.stream().anyMatch(host -> host.matches("\\d+(\\.\\d+){3}"))
+                        && hosts.stream().anyMatch(Hosts::isIpv4)
                         && hosts.stream().anyMatch(host -> host.contains(":"))
                         && node.image
                                 .kafkaRelease()

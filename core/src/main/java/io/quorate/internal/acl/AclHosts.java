@@ -5,10 +5,7 @@ import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.text.Hosts;
-import io.quorate.internal.text.Ipv6Addresses;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Finds hosts of ACLs that Kafka would store, but that can never match a client. Brokers compare the host as text with the client's IP
@@ -18,10 +15,6 @@ import java.util.regex.Pattern;
  * allow or deny nothing.
  */
 public final class AclHosts {
-    private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
-    private static final Pattern IPV4_ADDRESS_OR_RANGE =
-            Pattern.compile(OCTET + "(\\." + OCTET + "){3}(/(3[0-2]|[12]?\\d))?");
-
     /** The level of {@code metadata.version} 4.4-IV1, see Kafka's {@code MetadataVersion.isCidrAclSupported}. */
     private static final int FIRST_LEVEL_WITH_RANGES = 32;
 
@@ -48,25 +41,37 @@ public final class AclHosts {
         if (Hosts.isWildcard(host)) {
             return Optional.of("matches no client, because it is not a wildcard in an ACL; write '*' for all");
         }
-        if (host.equals("*") || IPV4_ADDRESS_OR_RANGE.matcher(host).matches()) {
+        if (host.equals("*") || isValidRange(host) || isPrintedAddress(host)) {
             return Optional.empty();
         }
         if (host.contains(",")) {
             return Optional.of("is one host with a comma in it; for several, write 'hosts: [" + host + "]'");
         }
-        Matcher v6 = Ipv6Addresses.PATTERN.matcher(host);
-        if (!v6.matches()) {
+        if (!Hosts.isIpv6(host)) {
             return Optional.of("matches no client, because brokers compare IP addresses and resolve no names; write "
                     + (host.equals("localhost") ? "127.0.0.1" : "an address such as 10.0.0.7") + ", or '*' for all");
         }
-        String expandedAddress = Ipv6Addresses.withAllGroups(v6.group(1));
-        // A range passes. A single address must be written as Java prints it: eight groups in lower case, without
-        // leading zeros.
-        return isRange(host)
-                        || (expandedAddress.equals(v6.group(1))
-                                && expandedAddress.split(":", -1).length == Ipv6Addresses.GROUPS)
-                ? Optional.empty()
-                : Optional.of("matches no client, because brokers compare all eight groups of an IPv6 address as text"
-                        + (expandedAddress.equals(v6.group(1)) ? "" : "; write '" + expandedAddress + "'"));
+        String printed = Hosts.canonical(host);
+        return Optional.of("matches no client, because brokers "
+                + (Hosts.isIpv4(printed)
+                        ? "see an IPv4-mapped address as IPv4"
+                        : "compare all eight groups of an IPv6 address as text")
+                + "; write '" + printed + "'");
+    }
+
+    private static boolean isPrintedAddress(String host) {
+        return Hosts.isAddress(host) && Hosts.canonical(host).equals(host);
+    }
+
+    /** Brokers parse a range, so one of IPv6 may be abbreviated. Java would also accept {@code 10.1} for IPv4, as 10.0.0.1. */
+    private static boolean isValidRange(String host) {
+        String[] parts = host.split("/", -1);
+        if (parts.length != 2 || !parts[1].matches("0|[1-9]\\d{0,2}") || parts[0].matches(".*[\\[%].*")) {
+            return false;
+        }
+        int prefixLength = Integer.parseInt(parts[1]);
+        return Hosts.isIpv6(Hosts.canonical(parts[0]))
+                ? prefixLength <= 128
+                : isPrintedAddress(parts[0]) && prefixLength <= 32;
     }
 }

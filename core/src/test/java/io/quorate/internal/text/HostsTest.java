@@ -38,6 +38,20 @@ class HostsTest {
     }
 
     @Test
+    void mappedAddressesAreIpv4AndZonesAreNotLookedUp() {
+        assertThat(List.of("::ffff:127.0.0.1", "[::ffff:7f00:1]", "::1%no-such-interface", "[::1%1]"))
+                .allMatch(Hosts::isLoopback);
+        assertThat(Hosts.isWildcard("::ffff:0.0.0.0")).isTrue();
+    }
+
+    @Test
+    void aMalformedAddressIsNotCorrected() {
+        assertThat(List.of(
+                        "::0::1", ":::1", "127.0.0.256", "127.0.0.1/8", "127.0.0.1%1", "[::1", "[]", "[", "%", ":%]"))
+                .noneMatch(Hosts::isLoopbackOrWildcard);
+    }
+
+    @Test
     void judgesNamesByTheirText() {
         assertThat(List.of("localhost", "LocalHost", "localhost.localdomain")).allMatch(Hosts::isLoopback);
         assertThat(List.of("", "localhost.example.com", "127.example.com", "${HOST}"))
