@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +75,7 @@ public final class OffsetsCsv {
      * @param file a file whose lines begin with the group id
      * @return the offsets to reset each group to, by group id
      * @throws IOException if the file cannot be read
-     * @throws IllegalArgumentException if a line is malformed, a partition is listed twice, or the file is empty
+     * @throws IllegalArgumentException if a line is malformed, a partition is listed twice, or the file names no group
      */
     public static Map<String, ResetTarget.Offsets> read(Path file) throws IOException {
         return parse(file, Optional.empty());
@@ -137,9 +138,13 @@ public final class OffsetsCsv {
 
     private static Map<String, ResetTarget.Offsets> parse(Path file, Optional<String> onlyGroup) throws IOException {
         Map<String, Map<TopicPartition, Long>> groups = new TreeMap<>();
+        Set<String> quotedGroups = new HashSet<>();
         new CsvTable(file, (onlyGroup.isPresent() ? "[group,]" : "group,") + "topic,partition,offset").forEach(row -> {
             String group =
                     row.has(GROUP) ? namedGroup(row, groups.keySet()) : impliedGroup(row, onlyGroup.orElseThrow());
+            if (row.has(GROUP) && row.isQuoted(GROUP)) {
+                quotedGroups.add(group);
+            }
             TopicPartition partition = row.partition();
             long offset = row.integer("offset", Long.MAX_VALUE);
             if (groups.computeIfAbsent(group, _ -> new HashMap<>()).put(partition, offset) != null) {
@@ -148,6 +153,11 @@ public final class OffsetsCsv {
         });
         if (groups.isEmpty()) {
             throw invalidFile(file, "it has no offsets");
+        }
+        // Kafka's script leaves an empty id unquoted, but writes a group column only for several groups.
+        if (onlyGroup.isEmpty() && groups.keySet().equals(Set.of("")) && quotedGroups.isEmpty()) {
+            throw invalidFile(
+                    file, "no row names a group; add it to each row, or write \"\" if its id is really empty");
         }
         Map<String, ResetTarget.Offsets> targets = new TreeMap<>();
         groups.forEach((group, offsets) -> targets.put(group, new ResetTarget.Offsets(offsets)));

@@ -153,6 +153,15 @@ class OffsetsCsvTest {
     }
 
     @Test
+    void anEmptyFirstColumnIsNotTheGroupWithAnEmptyId(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.csv"), ",orders,0,7");
+        assertThatThrownBy(() -> OffsetsCsv.read(file)).hasMessageContaining("no row names a group");
+
+        Files.writeString(file, OffsetsCsv.of(List.of(plan("", List.of()))));
+        assertThat(OffsetsCsv.read(file)).isEqualTo(Map.of("", SEVEN));
+    }
+
+    @Test
     void aColumnOfGroupsWithAnotherNameIsNotIgnored(@TempDir Path directory) throws IOException {
         Path file =
                 Files.writeString(directory.resolve("a.csv"), "app,topic,partition,offset\nh,audit,0,1\ng,orders,0,7");

@@ -56,6 +56,10 @@ public final class CsvRow {
                         && !layout.places().containsValue(place));
     }
 
+    public boolean isQuoted(String column) {
+        return field(line, column).isQuoted();
+    }
+
     /** Returns a value without the white space around it. */
     public String text(String column) {
         return field(line, column).text();
