@@ -44,7 +44,7 @@ public final class OffsetsCsv {
     private static final String GROUP = "group";
 
     /** No character can mark an escaped id, because any may begin a real id, and other files have those as they are. */
-    private static final String ESCAPED_GROUP = "escaped_group";
+    private static final String ESCAPED_HEADER = "escaped_group,topic,partition,offset\n";
 
     private static final Pattern SAFE_START = Pattern.compile("\\w");
 
@@ -107,13 +107,8 @@ public final class OffsetsCsv {
                 .anyMatch(plan -> CsvText.startsFormula(plan.request().groupId()));
         return plans.stream()
                 .sorted(Comparator.comparing(plan -> !isBlank(plan.request().groupId())))
-                .map(plan -> {
-                    String group = plan.request().groupId();
-                    return lines(
-                            plan,
-                            quoted(escapes && !SAFE_START.matcher(group).lookingAt() ? "'" + group : group) + ",");
-                })
-                .collect(Collectors.joining("", escapes ? ESCAPED_GROUP + ",topic,partition,offset\n" : "", ""));
+                .map(plan -> lines(plan, groupCell(plan.request().groupId(), escapes) + ","))
+                .collect(Collectors.joining("", escapes ? ESCAPED_HEADER : "", ""));
     }
 
     private static String lines(ResetPlan plan, String prefix) {
@@ -132,7 +127,8 @@ public final class OffsetsCsv {
                 .collect(Collectors.joining());
     }
 
-    private static String quoted(String text) {
+    private static String groupCell(String group, boolean escapes) {
+        String text = escapes && !SAFE_START.matcher(group).lookingAt() ? "'" + group : group;
         return PLAIN.matcher(text).matches() ? text : CsvText.quoted(text);
     }
 
@@ -166,11 +162,12 @@ public final class OffsetsCsv {
 
     private static String namedGroup(CsvRow row, Set<String> earlierGroups) {
         String group = row.exactName(GROUP);
-        if (isBlank(group) && (row.isUnderHeader() || !earlierGroups.stream().allMatch(OffsetsCsv::isBlank))) {
+        if (isBlank(group)
+                && (!row.heading(GROUP).isEmpty() || !earlierGroups.stream().allMatch(OffsetsCsv::isBlank))) {
             throw new IllegalArgumentException("the group is blank; unmerge the cells, and name the group on every row"
                     + " (if its id is really empty, put its rows first in a file without a header)");
         }
-        return group.startsWith("'") && row.isHeaded(GROUP, ESCAPED_GROUP) ? group.substring(1) : group;
+        return group.startsWith("'") && row.heading(GROUP).equals("escapedgroup") ? group.substring(1) : group;
     }
 
     /** If the groups were in a column with an unknown name, the rows of the other groups would be taken for this one's. */

@@ -6,6 +6,7 @@ import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -36,10 +37,8 @@ record CsvLayout(Map<String, Integer> places, @Nullable Line header) {
         for (String column : columns) {
             List<Integer> found = placesOf(column, names);
             if (found.size() > 1) {
-                throw invalid(
-                        line,
-                        "the header has a duplicate column " + column + ": " + CsvRow.quoted(names.get(found.get(0)))
-                                + " and " + CsvRow.quoted(names.get(found.get(1))));
+                throw line.invalid("the header has a duplicate column " + column + ": "
+                        + CsvRow.quoted(names.get(found.get(0))) + " and " + CsvRow.quoted(names.get(found.get(1))));
             }
             found.forEach(place -> places.put(column, place));
         }
@@ -47,29 +46,26 @@ record CsvLayout(Map<String, Integer> places, @Nullable Line header) {
     }
 
     private static List<Integer> placesOf(String column, List<String> names) {
-        Pattern spellings =
-                Pattern.compile(SPELLINGS.getOrDefault(column, withoutWordBreaks(column)), Pattern.CASE_INSENSITIVE);
+        Pattern spellings = Pattern.compile(SPELLINGS.getOrDefault(column, normalized(column)));
         return IntStream.range(0, names.size())
-                .filter(place ->
-                        spellings.matcher(withoutWordBreaks(names.get(place))).matches())
+                .filter(place -> spellings.matcher(normalized(names.get(place))).matches())
                 .boxed()
                 .toList();
     }
 
-    static String withoutWordBreaks(String name) {
-        return WORD_BREAKS.matcher(name).replaceAll("");
+    /** Returns a column's name in lower case and without word breaks. */
+    static String normalized(String name) {
+        return WORD_BREAKS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
     }
 
     /** Returns the layout of a file without a header: the columns are in the usual order, perhaps with empty ones between them. */
     static CsvLayout ofFirstRow(Line line, List<String> columns, List<String> required) {
         List<Integer> filled = new ArrayList<>(line.filledColumns());
-        List<String> values = filled.stream().map(line.texts()::get).toList();
+        List<String> values = line.filledTexts();
         // Every data row has a number. A line of one or two words is more likely a mistyped row than a header.
         if (values.size() > 2 && values.stream().noneMatch(CsvRow::startsWithNumber)) {
-            throw invalid(
-                    line,
-                    "the header " + CsvRow.quoted(String.join(",", values))
-                            + " does not have the expected column names");
+            throw line.invalid("the header " + CsvRow.quoted(String.join(",", values))
+                    + " does not have the expected column names");
         }
         if (filled.size() < required.size()) {
             filled = IntStream.range(0, required.size()).boxed().toList();
@@ -96,23 +92,16 @@ record CsvLayout(Map<String, Integer> places, @Nullable Line header) {
         String extra = "";
         for (int place = width; place < size && extra.isEmpty(); place++) {
             String text = line.fields().get(place).text();
-            // If the header's last column is ignored, even an empty field after it can mean that a separator in a
-            // value, as
-            // in 1,200, has shifted the row.
+            // If the header's last column is ignored, even an empty field after it can mean that the separator in a
+            // value such as 1,200 has shifted the row.
             if ((!text.isEmpty() && !places.containsValue(place)) || (width > 0 && !places.containsValue(width - 1))) {
                 extra = (width > 0 ? ", more than the header" : "") + "; column " + (place + 1) + " ("
                         + CsvRow.quoted(text) + ") is one too many";
             }
         }
         if (!extra.isEmpty() || places.values().stream().anyMatch(place -> place >= size)) {
-            throw invalid(
-                    line,
-                    CsvRow.quoted(String.join(String.valueOf(separator), line.texts())) + " has "
-                            + Text.count(size, "field") + extra);
+            throw line.invalid(CsvRow.quoted(String.join(String.valueOf(separator), line.texts())) + " has "
+                    + Text.count(size, "field") + extra);
         }
-    }
-
-    static IllegalArgumentException invalid(Line line, String problem) {
-        return new IllegalArgumentException("line " + line.number() + ": " + problem);
     }
 }

@@ -6,12 +6,14 @@ import de.siegmar.fastcsv.reader.CommentStrategy;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
+import de.siegmar.fastcsv.reader.NamedCsvRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,14 @@ public final class CsvRecords {
                     .toList();
         }
 
+        List<String> filledTexts() {
+            return texts().stream().filter(text -> !text.isEmpty()).toList();
+        }
+
+        IllegalArgumentException invalid(String problem) {
+            return new IllegalArgumentException("line " + number + ": " + problem);
+        }
+
         boolean startsWithHash() {
             return fields.getFirst().text().startsWith("#");
         }
@@ -77,14 +87,11 @@ public final class CsvRecords {
                 .iterator();
     }
 
-    /** Returns the fields of each record of a table in the jar, which is separated by commas and has no comments. */
-    public static List<List<String>> readAll(InputStream in) throws IOException {
-        CsvRecords records = new CsvRecords(in, ',', false);
-        List<List<String>> table = new ArrayList<>();
-        for (Line line = records.next(); line != null; line = records.next()) {
-            table.add(line.texts());
-        }
-        return table;
+    /** Reads a table in the jar, whose first line names the columns. A row with more or fewer fields causes an exception. */
+    public static List<Map<String, String>> readNamedRows(InputStream in) {
+        return CsvReader.builder().ofNamedCsvRecord(in).stream()
+                .map(NamedCsvRecord::getFieldsAsMap)
+                .toList();
     }
 
     /**

@@ -37,16 +37,10 @@ public final class CsvRow {
         return layout.places().containsKey(column);
     }
 
-    public boolean isUnderHeader() {
-        return layout.header() != null;
-    }
-
-    /** Returns whether the header gives a column this one of its names, in any case and with any word breaks. */
-    public boolean isHeaded(String column, String name) {
+    /** Returns what the header calls a column, in lower case and without word breaks; empty if the file has no header. */
+    public String heading(String column) {
         Line header = layout.header();
-        return header != null
-                && CsvLayout.withoutWordBreaks(field(header, column).text())
-                        .equalsIgnoreCase(CsvLayout.withoutWordBreaks(name));
+        return header == null ? "" : CsvLayout.normalized(field(header, column).text());
     }
 
     /** Returns whether a column that the table does not read has this value. */

@@ -94,10 +94,8 @@ public final class CsvTable {
             if (comments != null && line.startsWithHash()) {
                 comments.accept(commentText(line));
             } else if (line.number() < headerLine && looksLikeData(line)) {
-                throw CsvLayout.invalid(
-                        line,
-                        CsvRow.quoted(String.join(",", line.texts()))
-                                + " could be data, but is above the header; move or remove it");
+                throw line.invalid(CsvRow.quoted(String.join(",", line.texts()))
+                        + " could be data, but is above the header; move or remove it");
             } else if (line.number() > headerLine && (layout != null || !isPlainTitle(line))) {
                 layout = layout == null ? CsvLayout.ofFirstRow(line, columns, required) : layout;
                 layout.requireFit(line, separator);
@@ -129,8 +127,7 @@ public final class CsvTable {
                     }
                 }
             } catch (IllegalArgumentException _) {
-                // The separator is wrong, the sample ends inside quotes, or the file has a fault that reading it will
-                // report.
+                // The separator is wrong, the sample is cut off, or there is a fault that reading will report.
             }
             if (fitting.size() > best.size()) {
                 best = fitting;
@@ -142,8 +139,7 @@ public final class CsvTable {
 
     /** Whether a line above the header has a number and lacks at most one column, or is a row with another separator. */
     private boolean looksLikeData(Line line) {
-        List<String> values =
-                line.texts().stream().filter(text -> !text.isEmpty()).toList();
+        List<String> values = line.filledTexts();
         if (values.size() > 1) {
             return values.size() >= required.size() - 1 && values.stream().anyMatch(CsvRow::isNumber);
         }
@@ -155,11 +151,10 @@ public final class CsvTable {
 
     /** Whether a line at the start of a file without a header cannot be data, not even with missing values or another separator. */
     private static boolean isPlainTitle(Line line) {
-        List<Integer> filled = line.filledColumns();
-        String text = line.fields().get(filled.getFirst()).text();
-        return filled.size() == 1
-                && text.contains(" ")
-                && WORD_BREAKS.splitAsStream(text).noneMatch(NUMERIC_WORD.asMatchPredicate());
+        List<String> values = line.filledTexts();
+        return values.size() == 1
+                && values.getFirst().contains(" ")
+                && WORD_BREAKS.splitAsStream(values.getFirst()).noneMatch(NUMERIC_WORD.asMatchPredicate());
     }
 
     /** A spreadsheet splits a comment into cells, and pads it with separators. */

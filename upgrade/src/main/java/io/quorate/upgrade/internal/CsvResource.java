@@ -5,7 +5,6 @@ import io.quorate.internal.file.CsvRecords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -22,24 +21,9 @@ public final class CsvResource {
             if (file == null) {
                 throw new IllegalStateException("The jar is incomplete: " + name + " is missing next to " + beside);
             }
-            List<List<String>> lines = CsvRecords.readAll(file);
-            return lines.stream()
-                    .skip(1)
-                    .map(cells -> cellsByColumn(lines.getFirst(), cells))
-                    .toList();
+            return CsvRecords.readNamedRows(file);
         } catch (IOException e) {
             throw new UncheckedIOException("Could not read " + name + " from the jar", e);
         }
-    }
-
-    private static Map<String, String> cellsByColumn(List<String> columnNames, List<String> cells) {
-        if (cells.size() != columnNames.size()) {
-            throw new IllegalStateException("Row " + cells + " does not have one cell for each of " + columnNames);
-        }
-        Map<String, String> row = new HashMap<>();
-        for (int i = 0; i < columnNames.size(); i++) {
-            row.put(columnNames.get(i), cells.get(i));
-        }
-        return row;
     }
 }
