@@ -30,6 +30,9 @@ final class YamlEmitter {
     private static final Set<String> RESERVED_WORDS =
             Set.of("y", "n", "yes", "no", "on", "off", "true", "false", "null");
 
+    /** YAML 1.1 ends a line at these characters too, so in a literal block they would end the value. */
+    private static final Pattern BREAK_OF_OTHER_READERS = Pattern.compile("[\\x85\\p{Zl}\\p{Zp}]");
+
     private YamlEmitter() {}
 
     static String write(List<YamlMap> documents) {
@@ -88,6 +91,7 @@ final class YamlEmitter {
 
     private static ScalarNode text(String text) {
         ScalarStyle style = text.contains("\n")
+                        && !BREAK_OF_OTHER_READERS.matcher(text).find()
                 ? ScalarStyle.LITERAL
                 : PLAIN.matcher(text).matches() && !RESERVED_WORDS.contains(text.toLowerCase(java.util.Locale.ROOT))
                         ? ScalarStyle.PLAIN

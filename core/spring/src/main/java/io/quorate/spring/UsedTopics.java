@@ -2,6 +2,7 @@
 package io.quorate.spring;
 
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.apply.TopicInspection;
@@ -192,10 +193,10 @@ final class UsedTopics implements AutoCloseable {
         }
     }
 
-    private static String yaml(TopicPolicy policy) {
+    static String yaml(TopicPolicy policy) {
         String name = policy.subject();
         // YAML and Spring would read other keys as numbers, booleans or paths.
-        boolean plain = name.matches("[a-z][a-z0-9-]*") && !name.matches("true|false|yes|no|on|off|null");
+        boolean plain = name.matches("[a-z][a-z0-9-]*") && !name.matches("true|false|y|n|yes|no|on|off|null");
         StringBuilder text = new StringBuilder("    ")
                 .append(plain ? name : "\"[" + name + "]\"")
                 .append(":\n");
@@ -209,10 +210,17 @@ final class UsedTopics implements AutoCloseable {
         policy.configs()
                 .forEach((key, value) -> text.append("      configs.")
                         .append(key)
-                        .append(": '")
-                        .append(value.replace("'", "''"))
-                        .append("'\n"));
+                        .append(": ")
+                        .append(quoted(value))
+                        .append('\n'));
         return text.toString();
+    }
+
+    /** Only double quotes have escapes, which a value with a line break or another control character needs. */
+    private static String quoted(String value) {
+        return Text.printable(value).equals(value)
+                ? "'" + value.replace("'", "''") + "'"
+                : '"' + Text.printable(value.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
     }
 
     @Override

@@ -44,7 +44,7 @@ final class PolicyWriter {
      * identifies them.
      */
     static boolean isEarlierExport(String text, ClusterPolicy policy) {
-        return comparable(text).equals(comparable(YamlPolicyText.of(root(policy))));
+        return comparable(text).equals(comparable(YamlPolicyText.ofEarlierReleases(root(policy))));
     }
 
     /** Returns the lines of a text, sorted from {@code quotas:} on, because an export without a comment has a quota's keys in any order. */

@@ -12,6 +12,7 @@ import io.quorate.backup.QuotaBackup;
 import io.quorate.cluster.Observed;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.topic.TopicPolicies;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 class SlipsTest {
     /** What the writer of release 2319528 printed for a cluster that really has these. */
@@ -253,10 +256,19 @@ class SlipsTest {
             assertThat(read.access().quotas()).containsExactly(quota);
             assertThat(read.access().users()).containsOnlyKeys(user);
             assertThat(ClusterPolicyFile.format(read)).isEqualTo(text);
-            String earlier = text.substring(text.indexOf('\n') + 1).replaceAll("(?ms)^verbatim:.*", "");
+            String earlier = asEarlierExport(text);
             assertThat(ClusterPolicyFile.parse(earlier, earlier).access().grants())
                     .isEqualTo(read.access().grants());
         }
+    }
+
+    /** Earlier releases wrote no header and no {@code verbatim}, and left the quoting to the engine. */
+    private static String asEarlierExport(String text) {
+        Map<String, Object> root = new LinkedHashMap<>();
+        ((Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromString(text))
+                .forEach((key, value) -> root.put(key.toString(), value));
+        root.remove("verbatim");
+        return YamlPolicyText.ofEarlierReleases(root);
     }
 
     @Test
