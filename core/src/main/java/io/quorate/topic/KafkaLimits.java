@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.AllowedValues;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.EffectiveConfigs;
@@ -33,10 +34,6 @@ final class KafkaLimits {
 
     private static final Set<String> GONE_BY_4_1 =
             Set.of("message.downconversion.enable", "message.format.version", "message.timestamp.difference.max.ms");
-    private static final Map<String, List<String>> ALLOWED_VALUES = Map.of(
-            "cleanup.policy", List.of("delete", "compact"),
-            "compression.type", List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
-            "message.timestamp.type", List.of("CreateTime", "LogAppendTime"));
 
     private final ClusterState state;
     private final boolean isAtLeastKafka41;
@@ -141,10 +138,10 @@ final class KafkaLimits {
     }
 
     private static Optional<String> allowedValueProblem(String key, String value) {
-        List<String> words = ALLOWED_VALUES.get(key);
+        List<String> words = AllowedValues.of(key);
         Stream<String> given =
                 ConfigType.of(key) == ConfigType.SET ? ConfigType.listEntries(value).stream() : Stream.of(value);
-        return words == null || given.allMatch(words::contains)
+        return words.isEmpty() || given.allMatch(words::contains)
                 ? Optional.empty()
                 : Optional.of(key + " must be one of " + words + ", not '" + value + "'");
     }

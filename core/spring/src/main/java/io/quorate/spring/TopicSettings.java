@@ -29,7 +29,7 @@ final class TopicSettings {
     /** Minimum number of in-sync replicas for writes with acks=all (min.insync.replicas). */
     private @Nullable String minInSyncReplicas;
 
-    /** How long records are kept, such as '7d', or 'forever'. */
+    /** How long records are kept, such as '7d' or '7 days', or 'forever'. */
     private @Nullable String retention;
 
     /** Maximum size of each partition (retention.bytes). */

@@ -3,22 +3,15 @@ package io.quorate.topic.yaml;
 
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses and formats the durations of policy files, such as {@code 7d}, {@code 200ms} or {@code PT36H}. */
+/** Parses and formats the durations of policy files, such as {@code 7d}, {@code 7 days}, {@code 200ms} or {@code PT36H}. */
 final class DurationText {
-    private static final Pattern SHORT = Pattern.compile("(\\d{1,15})\\s*(ms|s|m|h|d)");
+    private static final Pattern SHORT =
+            Pattern.compile("(\\d{1,15})\\s*(ms|s|m|h|d|(?:millisecond|second|minute|hour|day)s?)");
     private static final Pattern MONTHS = Pattern.compile("[Pp]?(\\d{1,15})\\s*M");
-    private static final Map<String, Duration> UNITS = Map.of(
-            "ms", Duration.ofMillis(1),
-            "s", Duration.ofSeconds(1),
-            "m", Duration.ofMinutes(1),
-            "h", Duration.ofHours(1),
-            "d", Duration.ofDays(1));
-
     private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
 
     private DurationText() {}
@@ -61,7 +54,13 @@ final class DurationText {
     private static Duration parseUnbounded(String text) {
         Matcher matcher = SHORT.matcher(text.trim().toLowerCase(Locale.ROOT));
         if (matcher.matches()) {
-            Duration unit = UNITS.getOrDefault(matcher.group(2), Duration.ZERO);
+            Duration unit = switch (matcher.group(2)) {
+                case "ms", "millisecond", "milliseconds" -> Duration.ofMillis(1);
+                case "s", "second", "seconds" -> Duration.ofSeconds(1);
+                case "m", "minute", "minutes" -> Duration.ofMinutes(1);
+                case "h", "hour", "hours" -> Duration.ofHours(1);
+                default -> Duration.ofDays(1);
+            };
             return unit.multipliedBy(Long.parseLong(matcher.group(1)));
         }
         return Duration.parse(text.trim());

@@ -2,6 +2,7 @@
 package io.quorate.topic.yaml;
 
 import io.quorate.internal.acl.LikelyMistakes;
+import io.quorate.internal.config.AllowedValues;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicRules;
@@ -182,7 +183,7 @@ final class PolicyReader {
     private void readRules(Declared value) {
         Optional<String> name = value.text();
         if (name.isPresent()) {
-            if (name.get().equals("highly-available")) {
+            if (name.get().equalsIgnoreCase("highly-available")) {
                 setRules(TopicRules.highlyAvailable());
             } else {
                 values.addProblem(value, "rules must be a mapping, or highly-available, not '" + name.get() + "'");
@@ -294,7 +295,7 @@ final class PolicyReader {
     private void readReplicationFactor(TopicPolicy.Builder policy, Declared value) {
         if (value.text()
                 .map(String::trim)
-                .filter(Set.of("default", "-1")::contains)
+                .filter(text -> text.equalsIgnoreCase("default") || text.equals("-1"))
                 .isPresent()) {
             policy.defaultReplicationFactor();
         } else {
@@ -312,7 +313,10 @@ final class PolicyReader {
     }
 
     private void readRetention(TopicPolicy.Builder policy, Declared value) {
-        if (values.text(value, "retention").filter("forever"::equals).isPresent()) {
+        if (values.text(value, "retention")
+                .map(String::strip)
+                .filter("forever"::equalsIgnoreCase)
+                .isPresent()) {
             policy.retainForever();
         } else {
             values.duration(value, "retention").ifPresent(time -> values.applyOrReport(value, time, policy::retention));
@@ -324,8 +328,11 @@ final class PolicyReader {
             return;
         }
         values.config(value, key)
-                .ifPresent(
-                        text -> values.applyOrReport(value, Units.withoutUnit(key, text), t -> policy.config(key, t)));
+                .map(text -> AllowedValues.inKafkasCase(key, Units.withoutUnit(key, text)))
+                .ifPresent(text -> AllowedValues.findSlip(key, text)
+                        .ifPresentOrElse(
+                                slip -> values.addProblem(value, slip),
+                                () -> values.applyOrReport(value, text, t -> policy.config(key, t))));
     }
 
     private void ifTrue(Declared value, String key, Runnable setter) {

@@ -115,6 +115,9 @@ class PolicySchemaTest {
     @ValueSource(
             strings = {
                 "rules: highly-available",
+                "rules: Highly-Available",
+                "topics: [{name: a, retention: 7 days, replicationFactor: Default, configs: {segment.ms: 1 Hour}}]",
+                "topics: [{name: a, retention: Forever, compression: ZSTD, configs: {message.timestamp.type: createtime}}]",
                 "rules: {uncleanLeaderElection: FALSE, partitions: 1..9, racksSpanned: 'true'}",
                 "topics: {a: {partitions: 3.., replicationFactor: default, coPartitionedWith: [b]}}",
                 "topics: {a: {partitions: 12}, b: , c: {matching: 'c.*'}, d: {name: e}}",
