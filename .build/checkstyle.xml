@@ -1,7 +1,7 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Only what no other tool checks: the size of files and of parameter lists, decisions by our own text, and missing Javadoc (docs/adr/0001). -->
+<!-- Only what no other tool checks: the size of files and of parameter lists, decisions by our own text, lines joined without escaping, and missing Javadoc (docs/adr/0001). -->
 <module name="Checker">
   <!-- Matches a file with a 401st line of code. Comments, imports and blank lines do not count. -->
   <module name="RegexpMultiline">
@@ -17,6 +17,16 @@
   <module name="SuppressionSingleFilter">
     <property name="id" value="ownText"/>
     <property name="files" value="[\\/](client[\\/]Refusals|AdminErrors)\.java"/>
+  </module>
+  <module name="RegexpMultiline">
+    <property name="id" value="joinedLines"/>
+    <property name="format" value="\b(?:String\.join|joining)\(\s*(?:&quot;\\n|System\.lineSeparator)"/>
+    <property name="message" value="A name in these lines could add a line or control a terminal. Join text for people with Lines."/>
+  </module>
+  <!-- These write files or stored values, not text for people. The testkit shares no code with the library, and its users choose all names. -->
+  <module name="SuppressionSingleFilter">
+    <property name="id" value="joinedLines"/>
+    <property name="files" value="[\\/](io[\\/]quorate[\\/](testkit|deploy)[\\/].*|Lines|BatchText|CommandRunner|CorrectedMigration|LaterConsent|PropertiesLines)\.java"/>
   </module>
   <module name="SuppressionSingleFilter">
     <property name="checks" value="Javadoc|RecordComponentNumber"/>

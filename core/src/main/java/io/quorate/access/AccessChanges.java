@@ -6,7 +6,9 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -157,7 +159,8 @@ public final class AccessChanges extends AbstractPlan {
 
         @Override
         public String message() {
-            return "will not change " + drift.subject() + ": " + drift.describe() + " (" + reason.message() + ")";
+            return Text.printable(
+                    "will not change " + drift.subject() + ": " + drift.describe() + " (" + reason.message() + ")");
         }
     }
 
@@ -257,7 +260,7 @@ public final class AccessChanges extends AbstractPlan {
         List<String> lines =
                 new ArrayList<>(Repeats.same(steps, AccessChanges::resource, step -> "will " + text(step)));
         lines.addAll(Repeats.same(leftOut, AccessChanges::leftOutName, LeftOut::message));
-        return String.join("\n", lines);
+        return Lines.join(lines);
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.quorate.access;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -157,7 +158,7 @@ public record AccessDrift(
 
     /** {@return a human-readable description of the difference, without its subject} */
     public String describe() {
-        return seen;
+        return Text.printable(seen);
     }
 
     @Override
@@ -167,6 +168,6 @@ public record AccessDrift(
 
     @Override
     public String message() {
-        return subject + ": " + seen;
+        return Text.printable(subject + ": " + seen);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.internal.text.Text;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -105,8 +106,8 @@ public final class AccessGrant {
                 .map(role -> role.getKey().word() + " " + String.join(", ", role.getValue()))
                 .collect(Collectors.joining("; "));
         String raw = rawAcls.stream().map(AclText::of).collect(Collectors.joining("; "));
-        return principal + (hosts.contains(ANYWHERE) ? "" : " from " + String.join(", ", hosts)) + ": " + parts
-                + (parts.isEmpty() || raw.isEmpty() ? "" : "; ") + raw;
+        return Text.printable(principal + (hosts.contains(ANYWHERE) ? "" : " from " + String.join(", ", hosts)) + ": "
+                + parts + (parts.isEmpty() || raw.isEmpty() ? "" : "; ") + raw);
     }
 
     @Override

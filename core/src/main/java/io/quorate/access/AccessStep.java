@@ -2,6 +2,7 @@
 package io.quorate.access;
 
 import io.quorate.backup.QuotaBackup;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Subject;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ public sealed interface AccessStep {
     record CreateAcl(AclBinding acl) implements AccessStep {
         @Override
         public String describe() {
-            return "create ACL " + AclText.of(acl);
+            return Text.printable("create ACL " + AclText.of(acl));
         }
     }
 
@@ -45,7 +46,7 @@ public sealed interface AccessStep {
     record RemoveAcl(AclBinding acl) implements AccessStep {
         @Override
         public String describe() {
-            return "remove ACL " + AclText.of(acl);
+            return Text.printable("remove ACL " + AclText.of(acl));
         }
     }
 
@@ -68,9 +69,9 @@ public sealed interface AccessStep {
         @Override
         public String describe() {
             String subject = subject().text();
-            return to.map(limit -> "set " + subject + ": " + key + " "
+            return Text.printable(to.map(limit -> "set " + subject + ": " + key + " "
                             + from.map(before -> before + " -> ").orElse("= ") + limit)
-                    .orElseGet(() -> "remove " + key + " from the " + subject);
+                    .orElseGet(() -> "remove " + key + " from the " + subject));
         }
     }
 }

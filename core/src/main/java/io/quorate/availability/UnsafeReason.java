@@ -39,7 +39,7 @@ public sealed interface UnsafeReason extends Finding {
 
     /** {@return a sentence that states what the stop would cause or what information is missing, with the observed values} */
     default String describe() {
-        return explain().subject() + " " + explain().saw();
+        return Text.printable(explain().subject() + " " + explain().saw());
     }
 
     /** {@return the remedy, as a sentence} */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.availability;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import java.util.List;
 
@@ -63,7 +64,7 @@ public sealed interface Verdict {
                             Repeats.similar(
                                     reasons,
                                     reason -> reason.explain().subject(),
-                                    reason -> "\n- " + reason.describe() + " " + reason.remedy()));
+                                    reason -> Lines.next("- " + reason.describe() + " " + reason.remedy())));
         }
     }
 }

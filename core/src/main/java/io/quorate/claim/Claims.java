@@ -397,9 +397,10 @@ public final class Claims implements AutoCloseable {
                 "claim " + claim.subject(),
                 () -> Lease.take(followClaimLog(topic), claim, expiry, isRival.and(this::isForeign)));
         return attempt.lease().orElseThrow(() -> {
-            String message = "Could not claim " + claim.subject() + " for \"" + claim.purpose() + "\": "
-                    + Text.clauses(attempt.rivals(), 5)
-                    + ". Try again later, or break that claim with Claims.breakClaim. If it is yours, use quorate.under(claim).";
+            String message = Text.printable(
+                    "Could not claim " + claim.subject() + " for \"" + claim.purpose() + "\": "
+                            + Text.clauses(attempt.rivals(), 5)
+                            + ". Try again later, or break that claim with Claims.breakClaim. If it is yours, use quorate.under(claim).");
             return new ClaimException(
                     message,
                     List.of(ClaimException.conflict(claim.subject(), message)),

@@ -69,7 +69,7 @@ public record AuditFinding(String rule, Severity severity, String key, String se
     public String message() {
         String value = seen.isEmpty() ? "" : seen.equals("null") ? " is not set" : "=" + seen;
         String what = key.isEmpty() ? seen : key + value;
-        return what.isEmpty() ? reason : what + ": " + reason;
+        return Text.printable(what.isEmpty() ? reason : what + ": " + reason);
     }
 
     private static String sentence(String text) {

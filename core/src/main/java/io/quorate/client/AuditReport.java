@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -65,11 +66,9 @@ public record AuditReport(
         text.append(": ").append(counted(Severity.ERROR, "error")).append(", ");
         text.append(counted(Severity.WARNING, "warning")).append(", ");
         text.append(counted(Severity.INFO, "note")).append(isComplete() ? "\n" : "; incomplete\n");
-        lines().forEach(line -> text.append("  ").append(line).append('\n'));
-        survival.survives()
-                .forEach(one -> text.append("  survives: ").append(one).append('\n'));
-        survival.suffers()
-                .forEach(one -> text.append("  at risk:  ").append(one).append('\n'));
+        lines().forEach(line -> text.append(Lines.terminated("  " + line)));
+        survival.survives().forEach(one -> text.append(Lines.terminated("  survives: " + one)));
+        survival.suffers().forEach(one -> text.append(Lines.terminated("  at risk:  " + one)));
         return text.toString();
     }
 

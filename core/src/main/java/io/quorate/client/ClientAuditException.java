@@ -2,10 +2,10 @@
 package io.quorate.client;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Lines;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
-import java.util.stream.Collectors;
 
 /** Thrown if the audit of a client configuration found errors. */
 public final class ClientAuditException extends KafkaOperationException {
@@ -20,10 +20,10 @@ public final class ClientAuditException extends KafkaOperationException {
      */
     public ClientAuditException(AuditReport report) {
         super(
-                "The " + report.role().lowerCase() + " configuration has errors: "
-                        + report.errors().stream()
-                                .map(AuditFinding::describe)
-                                .collect(Collectors.joining("\n  ", "\n  ", "")),
+                Lines.under(
+                        "The " + report.role().lowerCase() + " configuration has errors: ",
+                        "  ",
+                        report.errors().stream().map(AuditFinding::describe).toList()),
                 report.errors().stream()
                         .map(error -> Reason.of(
                                 Problem.Kind.INVALID,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,7 +48,7 @@ final class ClusterText {
         if (state.usesClaims()) {
             text.addSection("claims", state.claims(), all -> all.isEmpty() ? "none" : Text.clauses(all, 5));
         }
-        return String.join("\n", text.lines);
+        return Lines.join(text.lines);
     }
 
     private <T> void addSection(String name, Observed<T> section, Function<T, String> words) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
@@ -196,9 +197,10 @@ public record Gap(Category category, Reason reason, Optional<Diagnosis> diagnosi
         Subject subject = subject();
         // What is not found may never have existed, as after a typo.
         if (category == Category.VANISHED) {
-            return subject + ": " + (cause.startsWith("not found") ? cause : "not found (" + cause + ")");
+            return Text.printable(
+                    subject + ": " + (cause.startsWith("not found") ? cause : "not found (" + cause + ")"));
         }
-        return subject + ": " + category + " (" + cause + ")";
+        return Text.printable(subject + ": " + category + " (" + cause + ")");
     }
 
     /** {@return the same text as {@link #describe()}} */

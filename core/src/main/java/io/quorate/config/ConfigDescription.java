@@ -4,6 +4,7 @@ package io.quorate.config;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import java.util.Comparator;
 import java.util.List;
@@ -59,15 +60,15 @@ public final class ConfigDescription {
 
     /** {@return a line for each config: its value, its source, and the values that it overrides} */
     public String describe() {
-        StringBuilder text =
-                new StringBuilder(Text.count(entries.size(), "config") + " of " + Resources.subject(resource));
+        StringBuilder text = new StringBuilder(
+                Text.count(entries.size(), "config") + " of " + Text.printable(Resources.subject(resource)));
         for (ConfigEntry entry : entries) {
-            text.append("\n  ").append(line(entry, entry.name(), entry.value(), entry.source()));
+            text.append(Lines.next("  " + line(entry, entry.name(), entry.value(), entry.source())));
             // The first synonym is the value itself.
             entry.synonyms().stream()
                     .skip(1)
                     .forEach(weaker -> text.append(", overrides ")
-                            .append(line(entry, weaker.name(), weaker.value(), weaker.source())));
+                            .append(Text.printable(line(entry, weaker.name(), weaker.value(), weaker.source()))));
         }
         return text.toString();
     }

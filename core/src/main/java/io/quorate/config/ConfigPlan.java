@@ -10,6 +10,7 @@ import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
@@ -270,7 +271,7 @@ public final class ConfigPlan extends AbstractPlan {
         if (problems.isEmpty() && !risks().isEmpty()) {
             lines.add("Needs consent to " + risks());
         }
-        return ReadableTimes.addTo(String.join("\n  ", lines));
+        return ReadableTimes.addTo(Lines.joinIndented(lines));
     }
 
     static List<String> lines(List<Effect> effects) {

@@ -10,6 +10,7 @@ import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -140,14 +141,19 @@ final class ConfigRun {
                 .toList();
         return lacking.isEmpty()
                 ? List.of()
-                : List.of(Reason.needsConsent(
+                : List.of(new Reason(
+                        Problem.Kind.NEEDS_CONSENT,
                         plan.subject(),
-                        "there is no consent to " + lacking + "; to accept that, pass it to apply(plan, ...)\n  "
-                                + String.join("\n  ", ConfigPlan.lines(risky))
+                        Lines.under(
+                                        "there is no consent to " + lacking
+                                                + "; to accept that, pass it to apply(plan, ...)",
+                                        "  ",
+                                        ConfigPlan.lines(risky))
                                 // A risk may come only from what could not be seen.
                                 + fresh.notes().stream()
-                                        .map(note -> "\n  Note: " + note)
-                                        .collect(Collectors.joining())));
+                                        .map(note -> Lines.next("  Note: " + note))
+                                        .collect(Collectors.joining()),
+                        Optional.empty()));
     }
 
     private static Stream<String> riskKeys(ConfigPlan.Effect effect) {
@@ -192,10 +198,11 @@ final class ConfigRun {
         boolean wrote = !plan.basis().isDone();
         Changed changed = wrote ? Changed.ALL : Changed.NOTHING;
         if (!missing.last().isEmpty()) {
-            String text = "Not confirmed: the cluster " + (wrote ? "accepted" : "already had") + " the change of "
-                    + subject
-                    + ", but brokers did not report it within " + SEEN_WITHIN.toSeconds() + " s: "
-                    + String.join("; ", missing.last());
+            String text = Text.printable(
+                    "Not confirmed: the cluster " + (wrote ? "accepted" : "already had") + " the change of "
+                            + subject
+                            + ", but brokers did not report it within " + SEEN_WITHIN.toSeconds() + " s: "
+                            + String.join("; ", missing.last()));
             return new ChangeResult(
                     plan.subject(),
                     changed,
@@ -210,7 +217,7 @@ final class ConfigRun {
                 + (wrote ? ":" : ".")));
         lines.addAll(ConfigPlan.lines(plan.effects()));
         plan.notes().forEach(note -> lines.add("Note: " + note));
-        return new ChangeResult(plan.subject(), changed, String.join("\n  ", lines), List.of(), plan.unverified());
+        return new ChangeResult(plan.subject(), changed, Lines.joinIndented(lines), List.of(), plan.unverified());
     }
 
     private List<String> unconfirmed(Map<String, Optional<String>> edits, ObservedConfigs before) {

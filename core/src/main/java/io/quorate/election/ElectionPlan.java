@@ -9,6 +9,7 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.remedy.LostNodeRemedies;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
@@ -150,17 +151,21 @@ public final class ElectionPlan extends AbstractPlan {
     public String describe() {
         List<String> lines = new ArrayList<>();
         lines.addAll(Repeats.similar(
-                problems, gap -> gap.subject().text(), gap -> "Refused: " + gap.subject() + ": " + gap.cause()));
+                problems,
+                gap -> gap.subject().text(),
+                gap -> Text.printable("Refused: " + gap.subject() + ": " + gap.cause())));
         lines.addAll(Repeats.same(choices, Choice::partition, choice -> text(choice) + commits(choice)));
         lines.addAll(Repeats.similar(
-                leftOut, gap -> gap.subject().text(), gap -> "Skipped: " + gap.subject() + ": " + gap.cause()));
+                leftOut,
+                gap -> gap.subject().text(),
+                gap -> Text.printable("Skipped: " + gap.subject() + ": " + gap.cause())));
         lines.addAll(
                 Repeats.similar(unverified(), gap -> gap.subject().text(), gap -> "Could not read " + gap.describe()));
         if (!basis.notNeeded().isEmpty()) {
             lines.add("Partitions that have a leader and need no election: "
                     + basis.notNeeded().size());
         }
-        return lines.isEmpty() ? "No election is needed." : String.join("\n", lines);
+        return lines.isEmpty() ? "No election is needed." : Lines.joinBlocks(lines);
     }
 
     @Override
@@ -276,14 +281,15 @@ public final class ElectionPlan extends AbstractPlan {
                         .anyMatch(broker -> state.broker(broker).isEmpty())) {
             lines.add("  If a replica's broker has been unregistered, that replica is removed.");
         }
-        return String.join("\n", lines);
+        return Lines.join(lines);
     }
 
     private String commits(Choice choice) {
         List<String> lines = new ArrayList<>();
         basis.commits().orElse(Map.of()).forEach((group, offsets) -> {
             if (offsets.containsKey(choice.partition())) {
-                lines.add("\n  Group " + group + " has committed offset " + offsets.get(choice.partition()) + ".");
+                lines.add(Lines.next(
+                        "  Group " + group + " has committed offset " + offsets.get(choice.partition()) + "."));
             }
         });
         return String.join("", Repeats.same(lines));

@@ -7,6 +7,7 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.InternalTopics;
@@ -172,7 +173,7 @@ public final class ElectionResult implements OperationResult {
                 .forEach(gap -> lines.add(
                         "The list of offsets committed beyond the new log end may be incomplete. Could not read "
                                 + gap.describe()));
-        return String.join("\n", Repeats.same(lines));
+        return Lines.join(Repeats.same(lines));
     }
 
     /** {@return the result as JSON, with {@code elected}, {@code notNeeded}, {@code failures} and {@code commitsBeyondEnd}} */

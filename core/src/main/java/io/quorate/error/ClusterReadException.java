@@ -34,7 +34,7 @@ public final class ClusterReadException extends KafkaOperationException {
     }
 
     private static String message(Gap gap) {
-        return "Could not read " + gap.subject() + ": " + gap.cause();
+        return Text.printable("Could not read " + gap.subject() + ": " + gap.cause());
     }
 
     /** {@return everything that could not be read, starting with {@link #gap()}} */

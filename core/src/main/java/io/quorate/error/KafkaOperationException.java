@@ -6,6 +6,7 @@ import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +78,7 @@ public class KafkaOperationException extends RuntimeException implements HasProb
 
     private static Problem problemFrom(String message, @Nullable Throwable cause) {
         return cause == null
-                ? Reason.of(Problem.Kind.FAILED, new Subject.Cluster(), message)
+                ? new Reason(Problem.Kind.FAILED, new Subject.Cluster(), message, Optional.empty())
                 : Reason.causedBy(cause, new Subject.Cluster(), message);
     }
 

@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Lines;
 import io.quorate.problem.Subject;
 import io.quorate.result.ChangeResult;
 import io.quorate.result.CombinedResult;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 
 /** Builds the results of the deletions and evictions of {@link GroupChanges}, with a step for each group, partition or member. */
@@ -46,6 +46,6 @@ final class GroupResults {
     private static String describe(List<Gap> failures) {
         return failures.isEmpty()
                 ? "Done."
-                : failures.stream().map(gap -> notMade(gap).describe()).collect(Collectors.joining("\n"));
+                : failures.stream().map(gap -> notMade(gap).describe()).collect(Lines.joining());
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Finding;
 import io.quorate.problem.Problem;
@@ -95,8 +96,11 @@ public final class ResetPlan extends AbstractPlan {
     /** {@return human-readable text with a line for each problem, partition and note, and the totals} */
     @Override
     public String describe() {
-        StringBuilder text = new StringBuilder("group " + request.groupId() + "\n");
-        Repeats.similar(problems, ResetProblem::subject, problem -> "  refused: " + problem.describe() + "\n")
+        StringBuilder text = new StringBuilder(Lines.terminated("group " + request.groupId()));
+        Repeats.similar(
+                        problems,
+                        ResetProblem::subject,
+                        problem -> Lines.terminated("  refused: " + problem.describe()))
                 .forEach(text::append);
         Repeats.perVictim(
                         changes,
@@ -104,8 +108,8 @@ public final class ResetPlan extends AbstractPlan {
                         one -> one.partition().topic(),
                         one -> one.skipped() + one.readAgain(),
                         OffsetChange::describe)
-                .forEach(line -> text.append("  ").append(line).append('\n'));
-        notes().forEach(note -> text.append("  note: ").append(note).append('\n'));
+                .forEach(line -> text.append(Lines.terminated("  " + line)));
+        notes().forEach(note -> text.append(Lines.terminated("  note: " + note)));
         long skipped = changes.stream().mapToLong(OffsetChange::skipped).sum();
         long again = changes.stream().mapToLong(OffsetChange::readAgain).sum();
         return text.append("  total: skips ")

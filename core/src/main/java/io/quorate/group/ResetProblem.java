@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
@@ -73,7 +74,7 @@ public record ResetProblem(Category category, Reason reason) implements Problem 
 
     @Override
     public String message() {
-        return subject() + ": " + detail();
+        return Text.printable(subject() + ": " + detail());
     }
 
     /** A problem that Quorate has found by itself, whose kind follows from its category. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
@@ -47,9 +48,13 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
                 .count();
         return "Reset " + applied.size() + " of "
                 + Text.count(plan.changes().size(), "partition") + " of group "
-                + plan.request().groupId() + (unknown == 0 ? "" : "; " + unknown + " more may still be reset")
-                + String.join("", Repeats.similar(problems, ResetProblem::subject, one -> "\n  " + one.describe()))
-                + plan.notes().stream().map(note -> "\n  note: " + note).collect(Collectors.joining());
+                + Text.printable(plan.request().groupId())
+                + (unknown == 0 ? "" : "; " + unknown + " more may still be reset")
+                + String.join(
+                        "", Repeats.similar(problems, ResetProblem::subject, one -> Lines.next("  " + one.describe())))
+                + plan.notes().stream()
+                        .map(note -> Lines.next("  note: " + note))
+                        .collect(Collectors.joining());
     }
 
     /**

@@ -7,7 +7,7 @@ import io.quorate.error.ClusterReadException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.context.FeatureContext;
-import io.quorate.internal.text.Text;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.TextTable;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
@@ -78,7 +78,7 @@ final class SingleGroupReader {
         Set<Gap> gaps = new LinkedHashSet<>(observed.gaps());
         return observed.value().map(group -> table(group, gaps)).orElse("")
                 + gaps.stream()
-                        .map(gap -> "Could not read " + Text.printable(gap.describe()) + "\n")
+                        .map(gap -> Lines.terminated("Could not read " + gap.describe()))
                         .collect(Collectors.joining());
     }
 

@@ -4,6 +4,7 @@ package io.quorate.health;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.transaction.OpenTransaction;
+import io.quorate.internal.text.Lines;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The health of a cluster at one instant: a status and the findings behind it. A finding describes a problem, or data that could not be
@@ -174,7 +174,7 @@ public final class ClusterHealth {
                 + (stale && reached ? " (stale: without a quorum, brokers may report what is no longer true)" : "");
         return findings.isEmpty()
                 ? head + "\nAll checks ran and found no problems."
-                : causes().stream().map(HealthCause::describe).collect(Collectors.joining("\n", head + "\n", ""));
+                : head + "\n" + causes().stream().map(HealthCause::describe).collect(Lines.joiningBlocks());
     }
 
     /**

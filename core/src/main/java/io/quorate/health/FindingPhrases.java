@@ -37,7 +37,7 @@ final class FindingPhrases {
 
     /** Truncates a message that quotes a whole request. Kafka's reasons are shorter. */
     static String truncate(String text) {
-        return text.length() <= CAUSE_LENGTH ? text : text.substring(0, CAUSE_LENGTH) + "...";
+        return Text.printable(text.length() <= CAUSE_LENGTH ? text : text.substring(0, CAUSE_LENGTH) + "...");
     }
 
     static String percent(double ratio) {

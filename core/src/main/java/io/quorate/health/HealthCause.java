@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.text.Lines;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -46,9 +47,10 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
     public String describe() {
         return finding.describe()
                 + effects.stream()
-                        .map(effect -> "\n  resulting in " + effect.severity() + " " + effect.id() + ": "
-                                + effect.message() + FindingPhrases.impact(effect, "    ")
-                                + (needsItsOwnRemedy(effect) ? "\n    remedy:    " + effect.remedy() : ""))
+                        .map(effect -> Lines.next("  resulting in " + effect.severity() + " " + effect.id() + ": "
+                                        + effect.message())
+                                + FindingPhrases.impact(effect, "    ")
+                                + (needsItsOwnRemedy(effect) ? Lines.next("    remedy:    " + effect.remedy()) : ""))
                         .collect(Collectors.joining());
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.text.Lines;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 
 /**
@@ -62,7 +64,7 @@ public sealed interface HealthFinding extends Finding
 
     /** {@return the finding as human-readable text} */
     default String describe() {
-        return severity() + " " + id() + ": " + message() + FindingPhrases.impact(this, "  ") + "\n  remedy:    "
-                + remedy();
+        return severity() + " " + id() + ": " + Text.printable(message()) + FindingPhrases.impact(this, "  ")
+                + Lines.next("  remedy:    " + remedy());
     }
 }

@@ -18,7 +18,8 @@ record RacksMissing(List<String> racks, List<Integer> brokers) implements Broker
 
     @Override
     public String message() {
-        return "No broker is online in " + (racks.size() == 1 ? "rack " : "racks ") + Text.list(racks) + ".";
+        return Text.printable(
+                "No broker is online in " + (racks.size() == 1 ? "rack " : "racks ") + Text.list(racks) + ".");
     }
 
     @Override

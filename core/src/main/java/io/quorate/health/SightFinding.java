@@ -156,12 +156,12 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String message() {
-            return "Not available on this cluster: "
+            return Text.printable("Not available on this cluster: "
                     + Text.list(gaps.stream()
                             .map(gap -> gap.subject() + " (" + (gap.needsNewerClient() ? gap.cause() : gap.category())
                                     + ")")
                             .toList())
-                    + ".";
+                    + ".");
         }
 
         @Override

@@ -62,7 +62,9 @@ public sealed interface TransactionFinding extends HealthFinding {
         @Override
         public String consumerImpact() {
             return "Blocked at the start of the transaction with isolation.level=read_committed"
-                    + (groups().isEmpty() ? "." : "; groups that are or will be blocked: " + Text.list(groups()) + ".");
+                    + (groups().isEmpty()
+                            ? "."
+                            : "; groups that are or will be blocked: " + Text.printable(Text.list(groups())) + ".");
         }
 
         @Override

@@ -4,6 +4,7 @@ package io.quorate.observe;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.unit.Durations;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
@@ -182,7 +183,7 @@ public final class ConnectionDiagnosis implements OperationResult {
             lines.add("  FAILED  " + summary);
             lines.add("  -> " + remedy);
         }
-        return String.join("\n", lines);
+        return Lines.join(lines);
     }
 
     private static Class<? extends Throwable> errorType(ConnectionProblem problem) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.problem;
 
+import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,6 +12,9 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 
 /**
  * A problem that has no details beyond those of every {@link Problem}.
+ *
+ * <p>{@code of}, {@code needsConsent} and {@code outdated} make the message one line: they write line breaks and other control characters,
+ * which a name in it may have, as Unicode escapes. The constructor, {@link #withMessage} and {@link #causedBy} take a finished text as it is.
  *
  * @param kind what went wrong
  * @param subject what it is about
@@ -30,7 +34,7 @@ public record Reason(Kind kind, Subject subject, String message, Optional<Class<
      * @param message what was seen, and what to do
      */
     public static Reason of(Kind kind, Subject subject, String message) {
-        return new Reason(kind, subject, message, Optional.empty());
+        return new Reason(kind, subject, Text.printable(message), Optional.empty());
     }
 
     /**
@@ -41,7 +45,7 @@ public record Reason(Kind kind, Subject subject, String message, Optional<Class<
      * @param message what was seen, and what to do
      */
     public static Reason of(Class<? extends Throwable> errorType, Subject subject, String message) {
-        return new Reason(ErrorKinds.of(errorType), subject, message, Optional.of(errorType));
+        return new Reason(ErrorKinds.of(errorType), subject, Text.printable(message), Optional.of(errorType));
     }
 
     /**
@@ -93,10 +97,12 @@ public record Reason(Kind kind, Subject subject, String message, Optional<Class<
                         ErrorKinds.of(link.getClass()) == Kind.LOGIN_FAILED || link instanceof LoginException)) {
             return known.filter(reason -> reason.errorType.isPresent())
                     .orElseGet(() -> of(SaslAuthenticationException.class, subject, message))
-                    .withKind(Kind.LOGIN_FAILED);
+                    .withKind(Kind.LOGIN_FAILED)
+                    .withMessage(message);
         }
-        return known.orElseGet(
-                () -> of(error instanceof IllegalArgumentException ? Kind.INVALID : Kind.FAILED, subject, message));
+        return known.orElseGet(() ->
+                        of(error instanceof IllegalArgumentException ? Kind.INVALID : Kind.FAILED, subject, message))
+                .withMessage(message);
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.quorate.records;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.Uuid;
@@ -180,7 +182,7 @@ public final class ReadResult<K, V> implements OperationResult {
     }
 
     static String lines(List<String> lines) {
-        return String.join("", Text.lines(lines, MAX_LINES, "\n"));
+        return Text.lines(lines, MAX_LINES, "").stream().map(Lines::next).collect(Collectors.joining());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.result;
 
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
 import java.util.List;
@@ -32,7 +33,7 @@ public record ChangeResult(
      * @param text what was done
      */
     public static ChangeResult made(Subject subject, String text) {
-        return new ChangeResult(subject, Changed.ALL, text, List.of(), List.of());
+        return new ChangeResult(subject, Changed.ALL, Text.printable(text), List.of(), List.of());
     }
 
     /**
@@ -42,7 +43,8 @@ public record ChangeResult(
      * @param problem the reason, whose subject is that of the result
      */
     public static ChangeResult notMade(String text, Problem problem) {
-        return new ChangeResult(problem.subject(), Changed.of(0, List.of(problem)), text, List.of(problem), List.of());
+        return new ChangeResult(
+                problem.subject(), Changed.of(0, List.of(problem)), Text.printable(text), List.of(problem), List.of());
     }
 
     @Override

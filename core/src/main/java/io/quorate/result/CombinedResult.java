@@ -3,6 +3,7 @@ package io.quorate.result;
 
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Problem;
 import java.util.List;
@@ -59,7 +60,7 @@ public record CombinedResult(String describe, List<OperationResult> steps) imple
                 line -> List.of(ofSuccesses.contains(line), Repeats.shape(Repeats.nameIn(line), line)),
                 Repeats::nameIn,
                 line -> line);
-        return String.join("\n", lines);
+        return Lines.joinBlocks(lines);
     }
 
     private static Stream<String> linesOfSuccesses(OperationResult result) {

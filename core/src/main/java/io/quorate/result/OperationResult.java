@@ -3,6 +3,7 @@ package io.quorate.result;
 
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Lines;
 import io.quorate.problem.HasProblems;
 import io.quorate.problem.Problem;
 import java.util.List;
@@ -97,6 +98,6 @@ public interface OperationResult extends HasProblems {
      */
     static CombinedResult allOf(List<? extends OperationResult> results) {
         List<String> texts = results.stream().map(OperationResult::describe).toList();
-        return new CombinedResult(results.isEmpty() ? "No changes." : String.join("\n", texts), List.copyOf(results));
+        return new CombinedResult(results.isEmpty() ? "No changes." : Lines.joinBlocks(texts), List.copyOf(results));
     }
 }

@@ -2,11 +2,13 @@
 package io.quorate.result;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Thrown when a plan (the changes that an operation would make) differs from the approved plan because the cluster or the input has
@@ -21,7 +23,9 @@ public final class PlanChangedException extends KafkaOperationException {
     PlanChangedException(List<String> changes) {
         super(
                 "The plan is not the one that was approved, so nothing was changed:"
-                        + String.join("", Text.lines(changes, 20, "\n  "))
+                        + Text.lines(changes, 20, "  ").stream()
+                                .map(Lines::next)
+                                .collect(Collectors.joining())
                         + "\nPlan again, and review the new plan.",
                 changes.stream()
                         .map(change -> Reason.outdated(new Subject.Other("plan"), change))

@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
@@ -129,11 +130,12 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections, Li
         for (List<Entry> entries : sections.values()) {
             Map<String, String> bySubject = new LinkedHashMap<>();
             entries.forEach(entry -> bySubject.merge(entry.subject(), "\n  " + line(entry), String::concat));
-            Repeats.same(bySubject.entrySet(), Map.Entry::getKey, one -> "\n" + one.getKey() + one.getValue())
+            Repeats.same(bySubject.entrySet(), Map.Entry::getKey, one -> Lines.next(one.getKey()) + one.getValue())
                     .forEach(text::append);
         }
         Repeats.same(remarks.stream()
-                        .map(remark -> "\nremark: " + remark.message() + "\n    -> " + remark.remedy())
+                        .map(remark ->
+                                Lines.next("remark: " + remark.message()) + Lines.next("    -> " + remark.remedy()))
                         .toList())
                 .forEach(text::append);
         return ReadableTimes.addTo(text.toString());
@@ -160,16 +162,19 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections, Li
     private static String line(Entry entry) {
         String text = entry.decision().text();
         return switch (entry.decision().status()) {
-            case PLANNED -> "will " + text + because(entry);
-            case DONE -> "done: " + text + because(entry);
+            case PLANNED -> "will " + Text.printable(text) + because(entry);
+            case DONE -> "done: " + Text.printable(text) + because(entry);
+            // The failure of a reassignment has several lines.
             case FAILED -> "FAILED: " + text + because(entry);
-            case LEFT_OUT -> "not changed: " + entry.why() + " [" + entry.risk() + "]\n    -> " + text;
-            case UNKNOWN -> entry.why() + "\n    -> " + text;
+            case LEFT_OUT ->
+                Text.printable("not changed: " + entry.why() + " [" + entry.risk() + "]")
+                        + Lines.next("    -> " + text);
+            case UNKNOWN -> Text.printable(entry.why()) + Lines.next("    -> " + text);
         };
     }
 
     private static String because(Entry entry) {
-        return " [" + entry.risk() + "]\n    reason: " + entry.why();
+        return " [" + entry.risk() + "]" + Lines.next("    reason: " + entry.why());
     }
 
     /**

@@ -6,6 +6,7 @@ import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Finding;
@@ -268,7 +269,7 @@ public final class TopicChanges extends AbstractPlan {
         }
         List<String> lines = new ArrayList<>(Repeats.same(steps, TopicStep::topic, step -> "will " + text(step)));
         lines.addAll(Repeats.same(leftOut, left -> left.drift().topic(), LeftOut::message));
-        return ReadableTimes.addTo(String.join("\n", lines));
+        return ReadableTimes.addTo(Lines.join(lines));
     }
 
     private String text(TopicStep step) {

@@ -124,7 +124,8 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String describe() {
-            return "topic does not exist" + (policy.owner().isEmpty() ? "" : "; its owner is " + policy.owner());
+            return Text.printable(
+                    "topic does not exist" + (policy.owner().isEmpty() ? "" : "; its owner is " + policy.owner()));
         }
 
         @Override
@@ -361,7 +362,8 @@ public sealed interface TopicDrift extends Finding {
             implements TopicDrift {
         @Override
         public String describe() {
-            return "expected " + key + "=" + declared + ", found " + seen.value() + " (" + seen.source() + ")";
+            return Text.printable(
+                    "expected " + key + "=" + declared + ", found " + seen.value() + " (" + seen.source() + ")");
         }
 
         @Override
@@ -420,7 +422,7 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String describe() {
-            return key + "=" + value + " is set on the topic but not declared";
+            return Text.printable(key + "=" + value + " is set on the topic but not declared");
         }
 
         @Override
@@ -445,8 +447,8 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String describe() {
-            return key + " is " + seen.value() + " as declared, but inherited from the broker default (" + seen.source()
-                    + ")";
+            return Text.printable(key + " is " + seen.value() + " as declared, but inherited from the broker default ("
+                    + seen.source() + ")");
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.InternalTopics;
 import java.util.ArrayList;
@@ -468,7 +469,7 @@ public final class TopicPolicies {
             }
             if (!problems.isEmpty()) {
                 throw new IllegalArgumentException("Invalid topic policies (" + Text.count(problems.size(), "problem")
-                        + "):\n- " + String.join("\n- ", problems));
+                        + Lines.under("):", "- ", problems));
             }
             return new TopicPolicies(this, scopes);
         }

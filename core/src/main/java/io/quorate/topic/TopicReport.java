@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.planning.DriftText;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Reason;
@@ -144,7 +145,7 @@ public record TopicReport(
         return describeDrifts()
                 + state.topicVisibility()
                         .gap(topic -> of(topic).isEmpty())
-                        .map(gap -> "\nNot checked: " + gap.cause() + ".")
+                        .map(gap -> Lines.next("Not checked: " + gap.cause() + "."))
                         .orElse("");
     }
 

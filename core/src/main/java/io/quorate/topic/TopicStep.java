@@ -58,11 +58,12 @@ public sealed interface TopicStep {
                 case CLUSTER_DEFAULT -> "the cluster's default replication factor";
                 default -> "replication factor " + replicationFactor;
             };
-            return "create topic " + topic + " with " + Text.count(partitions, "partition") + ", " + factor
-                    + (configs.isEmpty() ? "" : ", " + new TreeMap<>(configs))
-                    + (EffectiveConfigs.of(configs).is(EffectiveConfigs.CLEANUP_POLICY, "")
-                            ? "; warning: " + ConfigRules.NO_CLEANUP
-                            : "");
+            return Text.printable(
+                    "create topic " + topic + " with " + Text.count(partitions, "partition") + ", " + factor
+                            + (configs.isEmpty() ? "" : ", " + new TreeMap<>(configs))
+                            + (EffectiveConfigs.of(configs).is(EffectiveConfigs.CLEANUP_POLICY, "")
+                                    ? "; warning: " + ConfigRules.NO_CLEANUP
+                                    : ""));
         }
     }
 
@@ -148,10 +149,10 @@ public sealed interface TopicStep {
                             .append(key)
                             .append(inherits(key))
                             .append(','));
-            return text.substring(0, text.length() - 1)
+            return Text.printable(text.substring(0, text.length() - 1)
                     + ConfigRules.cleanupPolicyWarning(this)
                             .map(warning -> "; warning: " + warning)
-                            .orElse("");
+                            .orElse(""));
         }
 
         /** Names every default if brokers differ, because the change may shorten the retention on only one of them. */

@@ -100,8 +100,8 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String message() {
-            return "only two racks (" + Text.and(racks)
-                    + "): one of them holds at least half of the controllers, so the quorum does not survive its loss";
+            return Text.printable("only two racks (" + Text.and(racks)
+                    + "): one of them holds at least half of the controllers, so the quorum does not survive its loss");
         }
 
         @Override
@@ -125,7 +125,8 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String message() {
-            return "rack " + rack + " has " + count + " of " + of + " controllers: losing it loses the quorum";
+            return Text.printable(
+                    "rack " + rack + " has " + count + " of " + of + " controllers: losing it loses the quorum");
         }
 
         @Override

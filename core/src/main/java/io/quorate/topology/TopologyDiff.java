@@ -4,10 +4,11 @@ package io.quorate.topology;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Lines;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -79,8 +80,8 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
 
         /** {@return the difference as a sentence} */
         public String describe() {
-            return subject + ": expected " + declared + ", found " + live
-                    + source.map(who -> " (" + who + ")").orElse("");
+            return Text.printable(subject + ": expected " + declared + ", found " + live
+                    + source.map(who -> " (" + who + ")").orElse(""));
         }
     }
 
@@ -101,6 +102,6 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
         return Stream.concat(
                         differences.stream().map(Difference::describe),
                         gaps.stream().map(gap -> "unknown: " + gap.describe()))
-                .collect(Collectors.joining(System.lineSeparator()));
+                .collect(Lines.joining());
     }
 }

@@ -19,6 +19,10 @@ public final class UncleanElections {
 
     /** Each partition is the only one of its topic, is offline, and has a commit of one group. */
     public static ElectionPlan of(Map<TopicPartition, Long> commits) {
+        return of("billing", commits);
+    }
+
+    public static ElectionPlan of(String groupId, Map<TopicPartition, Long> commits) {
         Partition offline =
                 Partition.builder(0).replicas(List.of(4, 2)).elr(List.of(4)).build();
         Topic[] topics = commits.keySet().stream()
@@ -32,6 +36,6 @@ public final class UncleanElections {
                         Map.of(2, List.of(new LogDir("/data", Optional.empty(), Optional.empty(), sizes)))))
                 .build();
         return new UncleanPlanning(state, Map.of(), Map.of())
-                .plan(List.copyOf(commits.keySet()), List.of(), chosen -> Observed.present(Map.of("billing", commits)));
+                .plan(List.copyOf(commits.keySet()), List.of(), chosen -> Observed.present(Map.of(groupId, commits)));
     }
 }

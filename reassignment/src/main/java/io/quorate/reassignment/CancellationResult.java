@@ -7,7 +7,9 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.throttle.ThrottleReport;
 import io.quorate.result.OperationResult;
 import java.util.ArrayList;
@@ -61,12 +63,14 @@ public record CancellationResult(
         List<String> lines = new ArrayList<>();
         lines.add("Reassignments cancelled: " + cancelled.size() + "; not in progress: " + notInProgress.size() + ".");
         lines.addAll(Repeats.similar(
-                failures, gap -> gap.subject().text(), gap -> "Not cancelled: " + gap.subject() + ": " + gap.cause()));
+                failures,
+                gap -> gap.subject().text(),
+                gap -> Text.printable("Not cancelled: " + gap.subject() + ": " + gap.cause())));
         if (!throttles.left().isEmpty() || !throttles.gaps().isEmpty()) {
             lines.add("No throttle was removed; ThrottleJanitor.sweep removes those that you name.\n"
                     + throttles.describe());
         }
-        return String.join("\n", lines);
+        return Lines.joinBlocks(lines);
     }
 
     /** {@return the result as JSON, with {@code cancelled}, {@code notInProgress}, {@code failures} and {@code throttles}} */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.problem.Problem;
 import io.quorate.topic.Ownership;
 import io.quorate.topic.TopicPolicies;
@@ -71,8 +72,7 @@ final class DeclaredTopics {
         } catch (TopicPolicyFileException e) {
             throw new StartRefusedException(
                     "Invalid topic configuration:\n\n"
-                            + String.join(
-                                    "\n",
+                            + Lines.join(
                                     e.problems().stream().map(Problem::message).toList()),
                     "Correct the configuration. Keys and value formats are in docs/topics.md.",
                     e);

@@ -6,6 +6,7 @@ import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import java.util.List;
+import java.util.Optional;
 
 /** Stops the application from starting. {@link StartRefusedAnalyzer} lets Spring Boot show what is wrong and what to do. */
 final class StartRefusedException extends KafkaOperationException {
@@ -15,7 +16,10 @@ final class StartRefusedException extends KafkaOperationException {
     private final String action;
 
     StartRefusedException(String problem, String action) {
-        this(problem, action, List.of(Reason.of(Problem.Kind.INVALID, new Subject.Cluster(), problem)));
+        this(
+                problem,
+                action,
+                List.of(new Reason(Problem.Kind.INVALID, new Subject.Cluster(), problem, Optional.empty())));
     }
 
     StartRefusedException(String problem, String action, List<Problem> problems) {

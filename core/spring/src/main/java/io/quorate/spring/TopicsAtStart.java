@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
+import io.quorate.internal.text.Lines;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -94,7 +95,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
                 .flatMap(cluster -> cluster.unchecked().stream())
                 .toList();
         if (!unchecked.isEmpty() && properties.startup().onDrift() == QuorateProperties.OnDrift.FAIL) {
-            throw Refusals.newTopics(String.join("\n", unchecked));
+            throw Refusals.newTopics(Lines.joinBlocks(unchecked));
         }
         unchecked.stream().filter(logged::add).forEach(reason -> LOGGER.warn("Not checked at start-up: {}", reason));
         return clusters.stream()

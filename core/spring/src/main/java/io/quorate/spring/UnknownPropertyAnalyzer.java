@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.NearestName;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -9,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -36,7 +36,7 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
         return ours.isEmpty()
                 ? null
                 : new FailureAnalysis(
-                        ours.stream().map(UnknownPropertyAnalyzer::describe).collect(Collectors.joining("\n")),
+                        ours.stream().map(UnknownPropertyAnalyzer::describe).collect(Lines.joining()),
                         "Correct the property name, or remove the property: a misspelled setting would have no effect.",
                         cause);
     }

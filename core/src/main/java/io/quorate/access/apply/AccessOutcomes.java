@@ -2,6 +2,7 @@
 package io.quorate.access.apply;
 
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
@@ -17,7 +18,7 @@ final class AccessOutcomes {
     /** Nothing was written. {@code what} is a verb phrase, such as "delete the password of user shop". */
     static ChangeResult refused(String what, Reason reason) {
         String text = "Did not " + what + ": " + reason.message();
-        return ChangeResult.notMade(text, reason.withMessage(text));
+        return ChangeResult.notMade(text, reason.withMessage(Text.printable(text)));
     }
 
     /** A write ended with this error. If there was no response, the text says that the write may have been applied. */
@@ -28,7 +29,7 @@ final class AccessOutcomes {
         }
         String text = "Outcome unknown: the request to " + what + " may have been applied (" + problem.message()
                 + "). Read the state before you try again.";
-        return ChangeResult.notMade(text, problem.withMessage(text));
+        return ChangeResult.notMade(text, problem.withMessage(Text.printable(text)));
     }
 
     /** A write was accepted, but brokers did not report its effect in time. */

@@ -19,6 +19,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -295,7 +296,7 @@ public final class AccessReconciler {
                     String text = "Not done: " + left.drift().subject() + ": "
                             + left.drift().describe() + " (" + left.reason().message() + ")";
                     OperationResult result =
-                            ChangeResult.notMade(text, left.reason().withMessage(text));
+                            ChangeResult.notMade(text, left.reason().withMessage(Text.printable(text)));
                     results.add(result);
                     if (left.obstacle() == AccessChanges.LeftOut.Obstacle.MODE) {
                         ofMode.add(result);

@@ -8,6 +8,7 @@ import io.quorate.access.AccessReport;
 import io.quorate.access.AccessStep;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
@@ -64,19 +65,16 @@ public record AccessResult(
     public String describe() {
         String done = results.isEmpty()
                 ? "No ACLs or quotas were changed."
-                : String.join(
-                        "\n",
-                        Repeats.byKind(
-                                results,
-                                result ->
-                                        List.of(result.outcome(), result.step().getClass(), result.detail()),
-                                result -> "",
-                                AccessStepResult::describe));
+                : Lines.join(Repeats.byKind(
+                        results,
+                        result -> List.of(result.outcome(), result.step().getClass(), result.detail()),
+                        result -> "",
+                        AccessStepResult::describe));
         // The report below has each remedy, and the caller knows the mode.
         String held = changes.leftOut().stream()
                 .filter(left -> left.obstacle() != Obstacle.NO_FIX && left.obstacle() != Obstacle.MODE)
-                .map(left -> "\nNot changed for " + left.drift().subject() + ": "
-                        + left.drift().describe() + " (" + left.reason() + ")")
+                .map(left -> Lines.next("Not changed for " + left.drift().subject() + ": "
+                        + left.drift().describe() + " (" + left.reason() + ")"))
                 .collect(Collectors.joining());
         return done + held + "\n" + after.describe();
     }

@@ -2,6 +2,7 @@
 package io.quorate.access.apply;
 
 import io.quorate.access.AccessStep;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.result.OperationResult;
@@ -43,8 +44,8 @@ public record AccessStepResult(AccessStep step, Outcome outcome, Optional<Reason
     /** {@return a human-readable description of the result} */
     @Override
     public String describe() {
-        return outcome + ": " + step.describe()
-                + problem.map(reason -> " (" + reason.message() + ")").orElse("");
+        return Text.printable(outcome + ": " + step.describe()
+                + problem.map(reason -> " (" + reason.message() + ")").orElse(""));
     }
 
     /** {@return the broker's error message or the observed state; empty for a success} */

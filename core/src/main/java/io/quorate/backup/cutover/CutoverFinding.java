@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 
 /**
@@ -26,11 +27,11 @@ public record CutoverFinding(String subject, String seen, String remedy, Level l
 
     @Override
     public String message() {
-        return subject + ": " + seen;
+        return Text.printable(subject + ": " + seen);
     }
 
     /** {@return human-readable text: the message and the remedy} */
     public String describe() {
-        return message() + ". " + remedy;
+        return Text.printable(message() + ". " + remedy);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.internal.text.Lines;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -35,7 +37,7 @@ public sealed interface CutoverItem extends Finding {
             case Failed _, Unknown _, Accepted _ ->
                 findings().stream().map(CutoverFinding::message).collect(Collectors.joining("; "));
         };
-        return rule() + ": " + details;
+        return Text.printable(rule() + ": " + details);
     }
 
     @Override
@@ -45,7 +47,7 @@ public sealed interface CutoverItem extends Finding {
 
     private static String lines(String first, List<CutoverFinding> findings) {
         return Stream.concat(Stream.of(first), findings.stream().map(one -> "     - " + one.describe()))
-                .collect(Collectors.joining("\n"));
+                .collect(Lines.joining());
     }
 
     /**
@@ -67,7 +69,7 @@ public sealed interface CutoverItem extends Finding {
 
         @Override
         public String describe() {
-            return "PASS     " + rule.text() + ": " + seen;
+            return Text.printable("PASS     " + rule.text() + ": " + seen);
         }
     }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import java.time.Instant;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -59,9 +59,10 @@ public record CutoverReport(
 
     /** {@return a human-readable report: a heading, followed by each item, and by the partitions that were only sampled} */
     public String describe() {
-        return "Cut-over from " + sourceClusterId + " to " + targetClusterId + ", observed at " + observedAt + ": "
+        return Text.printable("Cut-over from " + sourceClusterId + " to " + targetClusterId) + ", observed at "
+                + observedAt + ": "
                 + (isGreen() ? "clients can switch to the target" : "do not switch clients yet") + "\n"
-                + items.stream().map(CutoverItem::describe).collect(Collectors.joining("\n"))
+                + items.stream().map(CutoverItem::describe).collect(Lines.joiningBlocks())
                 + (sampledPartitions.isEmpty()
                         ? ""
                         : "\nNot every record was compared in " + Text.list(sampledPartitions)

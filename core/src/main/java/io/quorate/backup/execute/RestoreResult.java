@@ -7,6 +7,7 @@ import io.quorate.backup.plan.RestoreStep;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -45,10 +46,9 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Reaso
     public String describe() {
         StringBuilder text = new StringBuilder();
         Repeats.similar(outdatedTexts())
-                .forEach(reason ->
-                        text.append("the plan is stale: ").append(reason).append('\n'));
+                .forEach(reason -> text.append(Lines.terminated("the plan is stale: " + reason)));
         Repeats.same(steps, result -> result.step().subject().text(), StepResult::describe)
-                .forEach(line -> text.append(line).append('\n'));
+                .forEach(line -> text.append(Lines.terminated(line)));
         for (RestoreStep.Outcome left : List.of(RestoreStep.Outcome.REFUSED, RestoreStep.Outcome.NOT_POSSIBLE)) {
             Repeats.byKind(
                             plan.steps(left),
@@ -58,7 +58,7 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Reaso
                                             Repeats.nameIn(step.subject().text()), step.describe()),
                             step -> step.subject().text(),
                             RestoreStep::describe)
-                    .forEach(line -> text.append(line).append('\n'));
+                    .forEach(line -> text.append(Lines.terminated(line)));
         }
         String kept = plan.kept().isEmpty() ? "" : ", apart from what the plan keeps";
         return text.isEmpty() ? "Nothing to restore: the cluster matches the backup" + kept + ".\n" : text.toString();

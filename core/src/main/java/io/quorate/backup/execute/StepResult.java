@@ -3,6 +3,7 @@ package io.quorate.backup.execute;
 
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.result.OperationResult;
@@ -96,7 +97,7 @@ public sealed interface StepResult extends OperationResult {
 
         @Override
         public String describe() {
-            return "failed: " + step.describe() + ": " + gap.category() + " (" + gap.cause() + ")";
+            return Text.printable("failed: " + step.describe() + ": " + gap.category() + " (" + gap.cause() + ")");
         }
     }
 

@@ -11,6 +11,7 @@ import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Finding;
@@ -339,8 +340,8 @@ public final class RestorePlan extends AbstractPlan {
      */
     @Override
     public String describe() {
-        StringBuilder text = new StringBuilder("restore of cluster " + backup.clusterId() + " as of "
-                + backup.observedAt() + " to cluster " + targetId + "\n");
+        StringBuilder text = new StringBuilder(Lines.terminated("restore of cluster " + backup.clusterId() + " as of "
+                + backup.observedAt() + " to cluster " + targetId));
         Repeats.byKind(
                         steps.stream()
                                 .filter(step -> step.outcome() != Outcome.SAME)
@@ -348,11 +349,9 @@ public final class RestorePlan extends AbstractPlan {
                         RestorePlan::groupingKey,
                         RestorePlan::name,
                         RestoreStep::describe)
-                .forEach(line -> text.append("  ").append(line).append('\n'));
-        Repeats.same(warningTexts())
-                .forEach(warning -> text.append("  warning: ").append(warning).append('\n'));
-        Repeats.similar(kept)
-                .forEach(thing -> text.append("  keep ").append(thing).append('\n'));
+                .forEach(line -> text.append(Lines.terminated("  " + line)));
+        Repeats.same(warningTexts()).forEach(warning -> text.append(Lines.terminated("  warning: " + warning)));
+        Repeats.similar(kept).forEach(thing -> text.append(Lines.terminated("  keep " + thing)));
         String sums = Arrays.stream(Outcome.values())
                 .map(outcome -> steps(outcome).size() + " " + outcome.word())
                 .collect(Collectors.joining(", "));

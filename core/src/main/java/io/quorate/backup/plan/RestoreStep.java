@@ -71,7 +71,8 @@ public sealed interface RestoreStep {
 
     /** {@return a human-readable, one-line description} */
     default String describe() {
-        return outcome().word() + (isWrite() ? " " : ": ") + subject() + (detail().isEmpty() ? "" : ": " + detail());
+        return Text.printable(
+                outcome().word() + (isWrite() ? " " : ": ") + subject() + (detail().isEmpty() ? "" : ": " + detail()));
     }
 
     /**
@@ -354,7 +355,7 @@ public sealed interface RestoreStep {
 
         @Override
         public String message() {
-            return subject() + ": " + reason.message();
+            return Text.printable(subject() + ": " + reason.message());
         }
     }
 
@@ -382,7 +383,7 @@ public sealed interface RestoreStep {
 
         @Override
         public String message() {
-            return subject() + ": " + reason.message();
+            return Text.printable(subject() + ": " + reason.message());
         }
 
         @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 
 /**
@@ -37,7 +38,8 @@ public record LintFinding(LintRule rule, Severity severity, Place place, String 
 
     /** {@return one line with the place, the severity, the rule, the consequence and the remedy} */
     public String describe() {
-        return place + ": " + severity + " " + rule + ": " + breaks + ". " + remedy + (remedy.endsWith("?") ? "" : ".");
+        return Text.printable(place + ": " + severity + " " + rule + ": " + breaks + ". " + remedy
+                + (remedy.endsWith("?") ? "" : "."));
     }
 
     /** {@return the level with the same name as the severity} */
@@ -49,6 +51,6 @@ public record LintFinding(LintRule rule, Severity severity, Place place, String 
     /** {@return the file and line, followed by the run-time consequence} */
     @Override
     public String message() {
-        return place + ": " + breaks;
+        return Text.printable(place + ": " + breaks);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 import java.util.List;
@@ -90,7 +91,8 @@ public record LintReport(
                         unknownInShort(),
                         Stream.of(last))
                 .flatMap(lines -> lines)
-                .collect(Collectors.joining("\n", "", "\n"));
+                .map(Lines::terminated)
+                .collect(Collectors.joining());
     }
 
     /** Lists the unknown values on one shortened line, because there can be more of them than fit on a screen. */

@@ -7,6 +7,7 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
@@ -124,11 +125,10 @@ public final class TransactionPlan extends AbstractPlan {
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder();
-        Repeats.similar(problemTexts())
-                .forEach(problem -> text.append("refused: ").append(problem).append('\n'));
+        Repeats.similar(problemTexts()).forEach(problem -> text.append(Lines.terminated("refused: " + problem)));
         for (OpenTransaction open : ends) {
             text.append("abort ")
-                    .append(subject(open))
+                    .append(Text.printable(subject(open).text()))
                     .append(" from offset ")
                     .append(open.firstOffset())
                     .append(
@@ -139,7 +139,7 @@ public final class TransactionPlan extends AbstractPlan {
                                             : "")
                     .append('\n');
         }
-        warnings().forEach(warning -> text.append("warning: ").append(warning).append('\n'));
+        warnings().forEach(warning -> text.append(Lines.terminated("warning: " + warning)));
         return String.join(
                 "",
                 Repeats.same(text.toString().lines().map(line -> line + "\n").toList()));

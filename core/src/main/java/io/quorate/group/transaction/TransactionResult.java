@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
 import java.util.List;
@@ -45,7 +46,10 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left, Cha
         return "Transactions ended: " + ended.size()
                 + String.join(
                         "",
-                        Repeats.similar(left, gap -> gap.subject().text(), gap -> "\n  not ended: " + gap.describe()));
+                        Repeats.similar(
+                                left,
+                                gap -> gap.subject().text(),
+                                gap -> Lines.next("  not ended: " + gap.describe())));
     }
 
     /**

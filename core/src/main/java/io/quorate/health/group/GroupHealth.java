@@ -4,6 +4,7 @@ package io.quorate.health.group;
 import io.quorate.group.LagSum;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Text;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -48,9 +49,9 @@ public record GroupHealth(
 
     /** {@return a human-readable summary} */
     public String describe() {
-        return "group " + groupId + " is " + status + ": " + reason
+        return Text.printable("group " + groupId + " is " + status + ": " + reason
                 + lag.map(sum -> "; lag " + sum.describe()).orElse("")
-                + behind.map(time -> ", " + time.describe() + " behind").orElse("");
+                + behind.map(time -> ", " + time.describe() + " behind").orElse(""));
     }
 
     /**

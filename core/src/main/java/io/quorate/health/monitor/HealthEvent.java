@@ -195,7 +195,8 @@ public sealed interface HealthEvent {
             implements HealthEvent {
         @Override
         public String describe() {
-            return "status of group " + groupId + " changed from " + before + " to " + after + ": " + reason;
+            return Text.printable(
+                    "status of group " + groupId + " changed from " + before + " to " + after + ": " + reason);
         }
     }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.probe;
 
+import io.quorate.internal.text.Lines;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The result of one run of a {@link BrokerProbe}, which writes a record to each broker and reads the record back.
@@ -32,6 +32,6 @@ public record ProbeReport(Instant at, List<BrokerAnswer> answers, Optional<Strin
     /** {@return human-readable text with a line for each broker} */
     public String describe() {
         return problem.orElseGet(
-                () -> answers.stream().map(BrokerAnswer::describe).collect(Collectors.joining("\n")));
+                () -> answers.stream().map(BrokerAnswer::describe).collect(Lines.joining()));
     }
 }

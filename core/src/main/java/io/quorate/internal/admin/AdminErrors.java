@@ -221,7 +221,7 @@ public final class AdminErrors {
      */
     public static String reason(Throwable thrown) {
         Throwable error = unwrap(thrown);
-        return error.getClass().getSimpleName() + ": " + error.getMessage()
+        return error.getClass().getSimpleName() + ": " + Text.printable(String.valueOf(error.getMessage()))
                 + throttleTime(error)
                         .map(wait -> " Retry in " + (wait.toSeconds() + 1)
                                 + " s, or raise the controller_mutation_rate quota.")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.planning;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -36,12 +37,12 @@ public final class DriftText {
         String label = risks.getFirst().name().equals("IMPOSSIBLE")
                 ? "no automatic fix"
                 : Text.plural(risks.size(), "risk", "risks") + " of the fix: " + Text.and(risks);
-        return "\n  " + text + " (" + label + ")\n    -> " + remedy;
+        return Lines.next("  " + text + " (" + label + ")") + Lines.next("    -> " + remedy);
     }
 
     /** Returns the two lines of a remark in a report, each after a line break. */
     public static String remarkLines(String text, String remedy) {
-        return "\n  remark: " + text + "\n    -> " + remedy;
+        return Lines.next("  remark: " + text) + Lines.next("    -> " + remedy);
     }
 
     /** Returns the problem of a drift that stays unfixed because the mode allows too little. */

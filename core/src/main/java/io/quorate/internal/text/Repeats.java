@@ -103,7 +103,7 @@ public final class Repeats {
         Map<String, String> byName = new LinkedHashMap<>();
         texts.forEach(one -> byName.merge(one.getKey(), one.getValue(), String::concat));
         StringBuilder all = new StringBuilder();
-        byName.forEach((name, text) -> all.append('\n').append(name).append(text));
+        byName.forEach((name, text) -> all.append(Lines.next(name)).append(text));
         return all.toString();
     }
 

@@ -21,7 +21,7 @@ public final class Text {
 
     private Text() {}
 
-    /** A name that a client chose, with Unicode escapes for what would break the line, reorder it or control a terminal. */
+    /** A name or a line, with Unicode escapes for what would break the line, reorder it or control a terminal. {@link Lines} joins lines. */
     public static String printable(String name) {
         return CONTROL.matcher(name)
                 .replaceAll(found ->

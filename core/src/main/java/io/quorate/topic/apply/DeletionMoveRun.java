@@ -8,7 +8,9 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.position.LogStartCommit;
 import io.quorate.internal.position.LogStartCommits;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
+import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.GroupStanding;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -82,11 +84,11 @@ final class DeletionMoveRun {
     private void leaveOrRefuse(AffectedGroup move, Reason obstacle, List<Reason> refusals) {
         if (plan.movesGroups()) {
             refusals.add(obstacle.withMessage(
-                    "cannot move group " + move.groupId() + " to the new start: " + obstacle.message()
+                    Text.printable("cannot move group " + move.groupId() + " to the new start: " + obstacle.message()
                             + (obstacle.kind() == Problem.Kind.DENIED
                                     ? "; grant it"
                                     : "; apply the plan again once that has changed")
-                            + ", or plan without movingGroups()"));
+                            + ", or plan without movingGroups()")));
         } else {
             left.put(move, obstacle.message());
         }
@@ -122,11 +124,11 @@ final class DeletionMoveRun {
                                 .filter(move -> starts.containsKey(move.partition()))
                                 .toList(),
                         AffectedGroup::groupId,
-                        move -> "Group " + move.groupId() + " was not moved in " + move.partition()
+                        move -> Text.printable("Group " + move.groupId() + " was not moved in " + move.partition()
                                 + (plan.skips().keepsRecordsIn(move.partition())
                                         ? ", and may skip the kept records: "
                                         : ": ")
-                                + left.get(move))
+                                + left.get(move)))
                 .forEach(line -> results.add(
                         new ChangeResult(new Subject.Cluster(), Changed.NOTHING, line, List.of(), List.of())));
         return results;
@@ -176,8 +178,8 @@ final class DeletionMoveRun {
                 Reason.of(Problem.Kind.CONFLICT, new Subject.GroupOffset(move.groupId(), move.partition()), reason)));
         List<String> lines =
                 Repeats.similar(reasons.keySet(), AffectedGroup::groupId, move -> requireNonNull(reasons.get(move)));
-        return Optional.of(new ChangeResult(
-                new Subject.Cluster(), Changed.NOTHING, String.join("\n", lines), problems, List.of()));
+        return Optional.of(
+                new ChangeResult(new Subject.Cluster(), Changed.NOTHING, Lines.join(lines), problems, List.of()));
     }
 
     private static List<AffectedGroup> movesOf(RecordDeletionPlan plan) {

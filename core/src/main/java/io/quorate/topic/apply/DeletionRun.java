@@ -10,6 +10,7 @@ import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.records.TruncationSearch;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
@@ -53,10 +54,10 @@ final class DeletionRun {
 
     /** The result of a deletion that has changed nothing, with the refusal as its only step. */
     static CombinedResult refused(RecordDeletionPlan plan, List<Reason> problems) {
-        String text = "Did not delete records:\n  "
-                + String.join(
-                        "\n  ",
-                        Repeats.similar(problems.stream().map(Reason::message).toList()));
+        String text = Lines.under(
+                "Did not delete records:",
+                "  ",
+                Repeats.similar(problems.stream().map(Reason::message).toList()));
         return new CombinedResult(
                 text,
                 List.of(new ChangeResult(
@@ -82,7 +83,7 @@ final class DeletionRun {
         return new CombinedResult(
                 steps.isEmpty()
                         ? "No records to delete."
-                        : steps.stream().map(OperationResult::describe).collect(Collectors.joining("\n")),
+                        : steps.stream().map(OperationResult::describe).collect(Lines.joiningBlocks()),
                 steps);
     }
 

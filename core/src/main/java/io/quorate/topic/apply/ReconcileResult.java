@@ -7,6 +7,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -163,8 +164,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     public String describe() {
         String done = results.isEmpty()
                 ? "No topic was changed."
-                : String.join(
-                        "\n", Repeats.same(results, result -> result.step().topic(), StepResult::describe));
+                : Lines.joinBlocks(Repeats.same(results, result -> result.step().topic(), StepResult::describe));
         // A missing topic or a wrong replication factor is not listed again if its step has failed, because its remedy
         // would recommend the mode that has just failed.
         Set<String> topicsWithFailedStep = results.stream()
@@ -196,11 +196,11 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         String leftOut = Repeats.same(
                         changes.leftOut(),
                         left -> left.drift().topic(),
-                        left -> "\nNot changed: " + left.drift().topic() + " ("
+                        left -> Lines.next("Not changed: " + left.drift().topic() + " ("
                                 + (driftsAwaitingReplicas.contains(identity(left.drift()))
                                         ? left.drift().describe() + "; "
                                         : "")
-                                + left.reason().message() + ")")
+                                + left.reason().message() + ")"))
                 .stream()
                 .distinct()
                 .collect(Collectors.joining());
@@ -209,7 +209,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                         ? ""
                         : "\nThe reassignment continues: keep the connection open, and await reassignment()."
                                 + " To wait for it in the call itself, set or raise TopicReconciler.Builder.reassignWithin.")
-                + streamsWarnings().map(warning -> "\n" + warning).collect(Collectors.joining())
+                + streamsWarnings().map(Lines::next).collect(Collectors.joining())
                 + leftOut
                 + (others.isEmpty() && !isSuccess()
                         ? ""

@@ -13,6 +13,7 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.TruncationSearch;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
@@ -304,7 +305,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
                 findMissingConsents(),
                 TopicConsent::topic,
                 consent -> "needs consent to " + consent.risk() + " for topic " + consent.topic()));
-        return lines.isEmpty() ? "No records to delete.\n" : "Delete records\n  " + String.join("\n  ", lines) + "\n";
+        return lines.isEmpty() ? "No records to delete.\n" : "Delete records\n  " + Lines.joinIndented(lines) + "\n";
     }
 
     @Override

@@ -169,6 +169,7 @@ final class ReplicaSteps {
     }
 
     private static RefusedException refusal(Problem.Kind kind, String message) {
-        return new RefusedException(message, List.of(Reason.of(kind, new Subject.Cluster(), message)));
+        return new RefusedException(
+                message, List.of(new Reason(kind, new Subject.Cluster(), message, Optional.empty())));
     }
 }

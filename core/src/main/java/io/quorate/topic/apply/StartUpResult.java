@@ -6,6 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
@@ -173,15 +174,19 @@ public final class StartUpResult implements OperationResult {
         Set<String> declared = policies.topics();
         // What stops the application comes first, and its own topics before others.
         Map<String, String> byTopic = new LinkedHashMap<>();
-        addLinesByTopic(violations, declared, drift -> drift.describe() + "\n    -> " + remedy(drift), byTopic);
+        addLinesByTopic(
+                violations,
+                declared,
+                drift -> Text.printable(drift.describe()) + Lines.next("    -> " + remedy(drift)),
+                byTopic);
         addLinesByTopic(
                 warnings,
                 declared,
-                drift -> "warning: " + drift.describe()
+                drift -> Text.printable("warning: " + drift.describe()
                         + (drift instanceof TopicDrift.RuleBroken && declared.contains(drift.topic())
                                 ? "; " + drift.remedy()
                                 : "")
-                        + suggestion(drift).map("; "::concat).orElse(""),
+                        + suggestion(drift).map("; "::concat).orElse("")),
                 byTopic);
         return Stream.of(
                         byTopic.entrySet().stream().map(topic -> topic.getKey() + topic.getValue()),

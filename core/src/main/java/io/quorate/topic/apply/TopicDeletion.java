@@ -6,6 +6,7 @@ import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -18,7 +19,6 @@ import io.quorate.time.Time;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Deletes a topic, using a plan that shows whether the topic is still in use. A deleted topic cannot be restored, and Kafka also deletes
@@ -116,8 +116,10 @@ public final class TopicDeletion {
             unverified = now.unverified();
         }
         if (!problems.isEmpty()) {
-            String text = "Did not delete topic " + topic + ":\n  "
-                    + problems.stream().map(Problem::message).collect(Collectors.joining("\n  "));
+            String text = Lines.under(
+                    "Did not delete topic " + topic + ":",
+                    "  ",
+                    problems.stream().map(Problem::message).toList());
             return new ChangeResult(subject, Changed.NOTHING, text, problems, unverified);
         }
         try {

@@ -8,6 +8,7 @@ import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
@@ -198,7 +199,7 @@ public final class TopicDeletionPlan extends AbstractPlan {
             lines.add("note: " + TopicReaders.UNSEEN_READERS_NOTE);
         }
         lines.add("needs consent to DATA_LOSS for topic " + topic);
-        return String.join("\n  ", lines) + "\n";
+        return Lines.joinIndented(lines) + "\n";
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.claim.Claims;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.context.FeatureContext;
+import io.quorate.internal.text.Text;
 import io.quorate.internal.unit.Durations;
 import io.quorate.result.ChangeResult;
 import io.quorate.result.CombinedResult;
@@ -261,7 +262,7 @@ public final class TopicReconciler {
         for (TopicChanges.LeftOut left : leftOut) {
             String text =
                     "Not done: " + left.drift().message() + " (" + left.reason().message() + ")";
-            results.add(ChangeResult.notMade(text, left.withMessage(text)));
+            results.add(ChangeResult.notMade(text, left.withMessage(Text.printable(text))));
         }
         return results;
     }

@@ -8,6 +8,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.TopicOverrides;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.text.TextTable;
 import io.quorate.internal.topic.ByPartition;
@@ -49,7 +50,7 @@ final class TopicSurvey {
         return "topic " + topic.name() + ": id " + topic.id() + ", " + Text.count(topic.partitionCount(), "partition")
                 + (topic.replicaGap().isPresent() ? "" : ", replication factor " + factors) + "\n"
                 + TopicOverrides.of(state, topic.name()).entrySet().stream()
-                        .map(config -> "  " + config.getKey() + "=" + config.getValue() + "\n")
+                        .map(config -> Lines.terminated("  " + config.getKey() + "=" + config.getValue()))
                         .sorted()
                         .collect(Collectors.joining())
                 + table.text()

@@ -2,6 +2,7 @@
 package io.quorate.topic.yaml;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Lines;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
@@ -14,7 +15,7 @@ public final class TopicPolicyFileException extends KafkaOperationException {
 
     TopicPolicyFileException(String file, List<String> problems, @Nullable Throwable cause) {
         super(
-                "Cannot read policies from " + file + ":\n" + String.join("\n", problems),
+                Lines.under("Cannot read policies from " + file + ":", "", problems),
                 problems.stream()
                         .map(line -> Reason.of(Problem.Kind.INVALID, new Subject.Other(file), line))
                         .toList(),

@@ -11,6 +11,7 @@ import io.quorate.client.ConfiguredClient;
 import io.quorate.cluster.ClusterState;
 import io.quorate.examples.connection.Connection;
 import io.quorate.examples.connection.VisibilityOption;
+import io.quorate.internal.text.Lines;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -135,8 +136,7 @@ public final class AuditClient implements Callable<Integer> {
                 .filter(line -> !line.startsWith(" ") || printedLines.add(line))
                 .toList();
         int repeated = lines.size() - newLines.size();
-        return String.join("\n", newLines) + "\n"
-                + (repeated > 0 ? "  repeated lines omitted: " + repeated + "\n" : "");
+        return Lines.joinBlocks(newLines) + "\n" + (repeated > 0 ? "  repeated lines omitted: " + repeated + "\n" : "");
     }
 
     private ClusterState observe() {

@@ -50,8 +50,8 @@ final class DescribeGroups implements Callable<Integer> {
             members.gaps().stream().map(Gap::describe).forEach(gap -> System.out.println("Could not read " + gap));
             Set<String> missing = new HashSet<>(ids);
             missing.removeAll(members.orElse(Map.of()).keySet());
-            missing.forEach(id ->
-                    System.out.println((members.isComplete() ? "No such group: " : "Could not read group ") + id));
+            missing.forEach(id -> System.out.println(
+                    (members.isComplete() ? "No such group: " : "Could not read group ") + Text.printable(id)));
             return missing.isEmpty() && members.isComplete() && commits.isComplete() ? 0 : 1;
         }
     }
@@ -68,9 +68,9 @@ final class DescribeGroups implements Callable<Integer> {
             one.members()
                     .forEach(member -> System.out.printf(
                             "  %s on %s reads %s%n",
-                            Text.printable(member.clientId()), member.host(), member.assignment()));
+                            Text.printable(member.clientId()), Text.printable(member.host()), member.assignment()));
         });
-        group.gaps().forEach(gap -> System.out.println(id + ": could not read " + gap.describe()));
+        group.gaps().forEach(gap -> System.out.println(Text.printable(id) + ": could not read " + gap.describe()));
     }
 
     private static void print(ConsumerGroup group) {

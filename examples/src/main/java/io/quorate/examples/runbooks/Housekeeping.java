@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.examples.connection.Connection;
 import io.quorate.group.GroupPhase;
 import io.quorate.group.ListedGroup;
+import io.quorate.internal.text.Text;
 import io.quorate.topic.apply.RecordDeletionPlan;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +80,8 @@ final class Housekeeping implements Callable<Integer> {
                 Observed<Map<String, ListedGroup>> groups = quorate.groups().list();
                 success &= printGapsAndCheckComplete(groups);
                 leftovers = withoutMembers(groups, prefix);
-                System.out.println("Will delete these groups and their committed offsets: " + leftovers);
+                System.out.println(
+                        Text.printable("Will delete these groups and their committed offsets: " + leftovers));
             }
             System.out.println("Will elect the preferred leaders.");
             if (!yes) {

@@ -3,6 +3,7 @@ package io.quorate.examples.runbooks;
 
 import io.quorate.Quorate;
 import io.quorate.examples.connection.Connection;
+import io.quorate.internal.text.Text;
 import io.quorate.records.CopyResult;
 import io.quorate.records.ReadResult;
 import io.quorate.records.RecordQuery;
@@ -72,9 +73,10 @@ final class OnCall implements Callable<Integer> {
             letters = letters.untilOffsets(found.nextOffsets());
             records.last(letters, 5)
                     .records()
-                    .forEach(letter -> System.out.println("Dead letter at " + Instant.ofEpochMilli(letter.timestamp())
-                            + ", partition " + letter.partition() + ", offset " + letter.offset() + ", key "
-                            + letter.key()));
+                    .forEach(letter -> System.out.println(
+                            Text.printable("Dead letter at " + Instant.ofEpochMilli(letter.timestamp())
+                                    + ", partition " + letter.partition() + ", offset " + letter.offset() + ", key "
+                                    + letter.key())));
             System.out.println(found.describe().stripTrailing());
             System.out.println("Will copy " + found.count() + (found.count() == 1 ? " record" : " records") + " from "
                     + deadLetters + " to " + topic + ".");

@@ -9,6 +9,7 @@ import io.quorate.examples.connection.Connection;
 import io.quorate.examples.connection.PartialOutput;
 import io.quorate.examples.connection.VisibilityOption;
 import io.quorate.internal.file.TextFile;
+import io.quorate.internal.text.Text;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.yaml.ClusterPolicyFile;
@@ -106,8 +107,8 @@ public final class ExportTopics implements Callable<Integer> {
         } else {
             isWritten = writeFile(out, policy, text, isComplete);
         }
-        topics.leftOut().forEach(System.err::println);
-        access.leftOut().forEach(System.err::println);
+        topics.leftOut().stream().map(Text::printable).forEach(System.err::println);
+        access.leftOut().stream().map(Text::printable).forEach(System.err::println);
         return isComplete && isWritten ? 0 : 1;
     }
 

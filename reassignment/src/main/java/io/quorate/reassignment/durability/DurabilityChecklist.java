@@ -9,6 +9,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.gap.ZooKeeperMode;
 import io.quorate.internal.remedy.LostNodeRemedies;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.durability.internal.VoterStatus;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ public record DurabilityChecklist(List<Line> lines, List<Gap> unverified) {
     public record Line(String question, boolean met, String seen) {
         /** {@return the line as text, for example {@code [ok] all replicas in sync: 103 of 103 partitions}} */
         public String describe() {
-            return (met ? "[ok]   " : "[FAIL] ") + question + ": " + seen;
+            return Text.printable((met ? "[ok]   " : "[FAIL] ") + question + ": " + seen);
         }
     }
 
@@ -117,7 +118,7 @@ public record DurabilityChecklist(List<Line> lines, List<Gap> unverified) {
                         lines.stream().map(Line::describe),
                         unverified.stream()
                                 .map(gap -> "Not verified: " + gap.subject().text() + ": " + gap.cause()))
-                .collect(Collectors.joining("\n"));
+                .collect(Lines.joining());
     }
 
     private static Line partitions(

@@ -9,6 +9,7 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
@@ -250,7 +251,7 @@ public final class DurabilityPlan extends AbstractPlan {
         Repeats.same(notes).forEach(note -> lines.add("  * Note: " + note));
         lines.addAll(Repeats.same(
                 advice.stream().map(item -> "  * Manual action: " + text(item)).toList()));
-        return ReadableTimes.addTo(String.join("\n", lines) + "\n");
+        return ReadableTimes.addTo(Lines.join(lines) + "\n");
     }
 
     private static String topic(DurabilityStep step) {

@@ -284,7 +284,7 @@ public sealed interface DurabilityProblem extends Problem {
 
         @Override
         public String describe() {
-            return "Log dir " + path + " of broker " + nodeId + " has failed: " + cause + ".";
+            return Text.printable("Log dir " + path + " of broker " + nodeId + " has failed: " + cause + ".");
         }
 
         @Override
@@ -314,8 +314,8 @@ public sealed interface DurabilityProblem extends Problem {
 
         @Override
         public String describe() {
-            return "Broker " + nodeId + " needs up to " + Text.bytes(needed) + " in " + path + ", where "
-                    + (usable < 0 ? "the free space is unknown" : Text.bytes(usable) + " is free") + ".";
+            return Text.printable("Broker " + nodeId + " needs up to " + Text.bytes(needed) + " in " + path + ", where "
+                    + (usable < 0 ? "the free space is unknown" : Text.bytes(usable) + " is free") + ".");
         }
 
         @Override

@@ -58,8 +58,8 @@ public sealed interface DurabilityStep
 
         @Override
         public String describe() {
-            return "Add controller " + nodeId + " (" + endpoints.getFirst().endpoint()
-                    + ") to the quorum once it has caught up";
+            return Text.printable("Add controller " + nodeId + " ("
+                    + endpoints.getFirst().endpoint() + ") to the quorum once it has caught up");
         }
     }
 

@@ -6,6 +6,7 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -70,7 +71,7 @@ public record DurabilityResult(
         Problem.Kind kind =
                 outcome == Outcome.COMPLETED && checklist.isEmpty() ? Problem.Kind.UNREACHABLE : Problem.Kind.FAILED;
         return failure.map(KafkaOperationException::problems)
-                .orElseGet(() -> List.of(Reason.of(kind, new Subject.Cluster(), describe())));
+                .orElseGet(() -> List.of(new Reason(kind, new Subject.Cluster(), describe(), Optional.empty())));
     }
 
     /** Throws the run's {@link #failure()} if it has one, and an exception with {@link #describe()} for any other lack of success. */
@@ -94,7 +95,8 @@ public record DurabilityResult(
                                 .collect(Collectors.joining()))
                         .orElse("\nThe final state of the cluster could not be read.")
                 + unverified.stream()
-                        .map(problem -> "\nNot verified: " + problem.subject().text() + ": " + problem.message())
+                        .map(problem ->
+                                Lines.next("Not verified: " + problem.subject().text() + ": " + problem.message()))
                         .collect(Collectors.joining())
                 + (outcome == Outcome.DETACHED
                         ? "\nMoves in flight continue in Kafka. To finish the run, call resumeDurability() with the same"

@@ -6,6 +6,7 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -175,7 +176,7 @@ public record ReassignmentResult(
         if (outcome != Outcome.COMPLETED) {
             unfinished.stream().filter(move -> move.state().isSettled()).forEach(problems::add);
             if (problems.isEmpty()) {
-                problems.add(Reason.of(Problem.Kind.FAILED, new Subject.Cluster(), describe()));
+                problems.add(new Reason(Problem.Kind.FAILED, new Subject.Cluster(), describe(), Optional.empty()));
             }
         }
         cleanup.own()
@@ -252,9 +253,9 @@ public record ReassignmentResult(
             text.append('\n').append(progress.describe(outcome == Outcome.CANCELLED));
         }
         failure.ifPresent(e -> text.append('\n').append(e.getMessage()));
-        facts().forEach(fact -> text.append('\n').append(fact));
-        Text.lines(unfinished, 10, "\nNot done: ").forEach(text::append);
-        pendingCleanup().forEach(item -> text.append("\nCleanup pending: ").append(item));
+        facts().forEach(fact -> text.append(Lines.next(fact)));
+        Text.lines(unfinished, 10, "Not done: ").forEach(line -> text.append(Lines.next(line)));
+        pendingCleanup().forEach(item -> text.append(Lines.next("Cleanup pending: " + item)));
         if (outcome == Outcome.DETACHED) {
             text.append("\nMoves in flight continue in Kafka, and any throttle stays set. To finish the run, call"
                     + " resume() with the same journal. Without a journal, plan again, and afterwards remove the"

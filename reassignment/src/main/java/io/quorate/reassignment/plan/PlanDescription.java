@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.placement.GoalKind;
@@ -30,7 +31,7 @@ final class PlanDescription {
                     one -> one instanceof PlanProblem.UnusableBroker ? one : one.getClass(),
                     one -> Repeats.nameIn(one.describe()),
                     one -> "  " + one.describe()));
-            return String.join("\n", lines);
+            return Lines.join(lines);
         }
         boolean reassigns = !plan.moves().isEmpty() || !plan.logDirMoves().isEmpty();
         plan.whyEmpty().ifPresent(why -> lines.add("Nothing to do. " + why));
@@ -65,7 +66,7 @@ final class PlanDescription {
             plan.throttleText().ifPresent(lines::add);
         }
         lines.addAll(Repeats.same(plan.warnings(), one -> Repeats.nameIn(one.text()), one -> "Warning: " + one.text()));
-        return String.join("\n", lines);
+        return Lines.join(lines);
     }
 
     /** Names the topics whose replication factor changes, so that the shortened list of moves does not hide them. */

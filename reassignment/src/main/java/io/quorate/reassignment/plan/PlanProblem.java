@@ -83,7 +83,7 @@ public sealed interface PlanProblem extends Problem {
 
         @Override
         public String describe() {
-            return name() + ": " + reason;
+            return Text.printable(name() + ": " + reason);
         }
     }
 

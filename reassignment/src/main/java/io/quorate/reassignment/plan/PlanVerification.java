@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,8 +32,9 @@ public record PlanVerification(List<String> findings, List<String> drift, Moveme
     public String describe() {
         return holds()
                 ? "The plan is valid."
-                : Stream.concat(Repeats.similar(findings).stream(), Repeats.similar(drift).stream())
-                        .map(found -> "- " + found)
-                        .collect(Collectors.joining("\n", "The plan failed verification:\n", ""));
+                : "The plan failed verification:\n"
+                        + Stream.concat(Repeats.similar(findings).stream(), Repeats.similar(drift).stream())
+                                .map(found -> "- " + found)
+                                .collect(Lines.joining());
     }
 }

@@ -167,7 +167,7 @@ final class PlanText {
 
     @FormatMethod
     private void line(String format, Object... arguments) {
-        out.append(String.format(Locale.ROOT, format, arguments).stripTrailing())
+        out.append(Text.printable(String.format(Locale.ROOT, format, arguments).stripTrailing()))
                 .append(System.lineSeparator());
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.reassignment.throttle;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,7 +42,7 @@ public record ThrottleReport(List<LeftThrottle> left, List<Gap> gaps) {
         List<String> lines = new ArrayList<>();
         left.forEach(found -> lines.add(found.describe()));
         lines.addAll(Repeats.similar(gaps, gap -> gap.subject().text(), gap -> "Could not read " + gap.describe()));
-        return String.join("\n", Repeats.same(lines));
+        return Lines.join(Repeats.same(lines));
     }
 
     static ThrottleReport of(

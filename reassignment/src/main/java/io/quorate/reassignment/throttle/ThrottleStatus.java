@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -75,6 +75,6 @@ public record ThrottleStatus(Map<ConfigResource, Problem> missing, List<Throttle
                         .map(entry -> "Throttle of " + Texts.name(entry.getKey()) + " not updated: "
                                 + entry.getValue().message())
                         .sorted()
-                        .collect(Collectors.joining("\n"));
+                        .collect(Lines.joining());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
 import java.util.Comparator;
@@ -42,9 +43,10 @@ public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, Proble
     public String describe() {
         return "Throttle configs removed: " + removed.size()
                 + kept.entrySet().stream()
-                        .map(entry -> "\nNot removed: " + entry.getKey().key() + " of "
-                                + Texts.name(entry.getKey().resource()) + ": "
-                                + entry.getValue().message())
+                        .map(entry ->
+                                Lines.next("Not removed: " + entry.getKey().key() + " of "
+                                        + Texts.name(entry.getKey().resource()) + ": "
+                                        + entry.getValue().message()))
                         .sorted()
                         .collect(Collectors.joining());
     }

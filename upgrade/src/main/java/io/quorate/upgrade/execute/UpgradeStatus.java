@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -46,7 +47,7 @@ public final class UpgradeStatus {
         if (!finished) {
             lines.add((outcome.isEmpty() ? "If no process is running it: " : "Next: ") + RunOpening.remedy(journal));
         }
-        this.text = String.join("\n", lines);
+        this.text = Lines.joinBlocks(lines);
     }
 
     private static RunPhase phase(RunJournal journal) {

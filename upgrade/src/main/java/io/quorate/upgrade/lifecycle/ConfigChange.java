@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -91,7 +92,7 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
         List<String> parts = new ArrayList<>();
         Secrets.hide(set).forEach((key, value) -> parts.add("set " + key + "=" + value));
         unset.forEach(key -> parts.add("remove " + key));
-        return String.join(", ", parts);
+        return Text.printable(String.join(", ", parts));
     }
 
     /** {@return the components, without secrets} */

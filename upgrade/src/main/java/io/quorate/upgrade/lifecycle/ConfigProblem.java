@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 import io.quorate.upgrade.internal.secret.Secrets;
 
@@ -20,7 +21,7 @@ public record ConfigProblem(String key, String value, String reason) implements 
 
     @Override
     public String message() {
-        return key + "=" + (Secrets.isSecret(key, value) ? Secrets.HIDDEN : value) + ": " + reason;
+        return Text.printable(key + "=" + (Secrets.isSecret(key, value) ? Secrets.HIDDEN : value) + ": " + reason);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.availability.UnsafeReason;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
@@ -123,6 +124,6 @@ public record GateReason(Category category, Reason reason, String remedy) implem
 
     @Override
     public String message() {
-        return subject() + ": " + saw();
+        return Text.printable(subject() + ": " + saw());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import java.util.List;
 
@@ -30,9 +31,7 @@ public record GateVerdict(List<GateReason> reasons) {
             return "Safe.";
         }
         return "Not safe to stop:\n"
-                + String.join(
-                        "\n",
-                        Repeats.similar(
-                                reasons, reason -> reason.subject().text(), reason -> "- " + reason.describe()));
+                + Lines.join(Repeats.similar(
+                        reasons, reason -> reason.subject().text(), reason -> "- " + reason.describe()));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.plan.internal.Changes;
@@ -53,6 +54,6 @@ final class PlanText {
             lines.add("Rollback after finalization:");
             lines.add(rollbackAfterFinalization.indent(2).stripTrailing());
         }
-        return String.join("\n", lines);
+        return Lines.joinBlocks(lines);
     }
 }

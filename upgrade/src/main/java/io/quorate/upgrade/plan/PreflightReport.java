@@ -4,10 +4,10 @@ package io.quorate.upgrade.plan;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.problem.Reason;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * The results of the preflight checks, which run before an upgrade, a rolling restart or a migration starts.
@@ -46,7 +46,7 @@ public record PreflightReport(List<PreflightFinding> findings) {
     /** {@return the report as human-readable text, with a line for each finding, including passed checks} */
     public String describe() {
         return ReadableTimes.addTo(
-                findings.stream().map(PreflightFinding::describe).collect(Collectors.joining("\n")));
+                findings.stream().map(PreflightFinding::describe).collect(Lines.joiningBlocks()));
     }
 
     /** {@return the report as a JSON object with {@code passed} and {@code findings}} See {@code docs/json.md}. */

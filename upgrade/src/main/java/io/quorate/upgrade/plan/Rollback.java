@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.problem.HasProblems;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -34,7 +35,7 @@ public sealed interface Rollback {
 
         @Override
         public String describe() {
-            return steps.stream().map(step -> "- " + step.describe()).collect(Collectors.joining("\n"));
+            return steps.stream().map(step -> "- " + step.describe()).collect(Lines.joining());
         }
     }
 

@@ -359,15 +359,23 @@ public final class UpgradePlan extends AbstractPlan {
         parts.add(era.name());
         parts.add(nodeIds().toString());
         parts.add(request.target().map(Object::toString).orElse("restart"));
-        rolls.forEach(roll -> parts.add(roll.purpose() + " " + roll.change().describe()));
+        rolls.forEach(roll -> parts.add(roll.purpose() + " " + identityOf(roll.change())));
         if (!request.chosenNodes().isEmpty()) {
             parts.add("only " + request.chosenNodes());
         }
         ConfigChange all = Changes.allWithScopePrefixes(request);
         if (!all.equals(request.change())) {
-            parts.add(all.describe());
+            parts.add(identityOf(all));
         }
         finalization.forEach(step -> parts.add(step.feature() + "=" + step.toLevel()));
         return String.join("|", parts);
+    }
+
+    /** Users may have stored an identity, so this has the values as they are, which {@link ConfigChange#describe()} would escape. */
+    private static String identityOf(ConfigChange change) {
+        List<String> parts = new ArrayList<>();
+        Secrets.hide(change.set()).forEach((key, value) -> parts.add("set " + key + "=" + value));
+        change.unset().forEach(key -> parts.add("remove " + key));
+        return change.isEmpty() ? "no config changes" : String.join(", ", parts);
     }
 }

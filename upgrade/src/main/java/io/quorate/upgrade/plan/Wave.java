@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,10 +58,10 @@ public record Wave(NodeRole role, Kind kind, List<NodeStep> steps) {
 
     /** {@return the wave as human-readable text, for example {@code broker 4, 7 (rack b)}} */
     public String describe() {
-        return (kind == Kind.CANARY ? "canary " : "")
+        return Text.printable((kind == Kind.CANARY ? "canary " : "")
                 + role.name().toLowerCase(java.util.Locale.ROOT)
                 + " "
                 + steps.stream().map(step -> String.valueOf(step.nodeId())).collect(Collectors.joining(", "))
-                + (racks().isEmpty() ? "" : " (rack " + String.join(", ", racks()) + ")");
+                + (racks().isEmpty() ? "" : " (rack " + String.join(", ", racks()) + ")"));
     }
 }

@@ -41,7 +41,7 @@ public record UpgradeProgress(
         return DisplayNames.of(phase) + (control == RunControl.RUNNING ? "" : " (" + DisplayNames.of(control) + ")")
                 + ", " + done()
                 + " of " + Text.count(nodes.size(), "node") + " done"
-                + (waitingFor.isEmpty() ? "" : ", waiting for: " + waitingFor)
+                + (waitingFor.isEmpty() ? "" : ", waiting for: " + Text.printable(waitingFor))
                 + nodes.stream().map(node -> "\n  " + node.describe()).collect(Collectors.joining());
     }
 

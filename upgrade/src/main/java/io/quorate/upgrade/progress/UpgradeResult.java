@@ -5,6 +5,7 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
@@ -117,7 +118,7 @@ public record UpgradeResult(
         StringBuilder text = new StringBuilder("Run " + runId + ": " + outcome + " after " + Text.elapsed(duration()));
         Repeats.similar(RunProblem.sentencesOf(problems))
                 .forEach(reason -> text.append("\n- ").append(reason));
-        warnings().forEach(warning -> text.append("\nwarning: ").append(warning));
+        warnings().forEach(warning -> text.append(Lines.next("warning: " + warning)));
         timings.forEach(timing -> text.append("\n").append(timing.describe()));
         return text.toString();
     }

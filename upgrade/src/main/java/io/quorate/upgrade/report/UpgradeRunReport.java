@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.report;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Renders the results of an upgrade as text or HTML. Immutable. */
 public final class UpgradeRunReport {
@@ -34,7 +34,7 @@ public final class UpgradeRunReport {
 
     /** {@return the report as human-readable text} */
     public String describe() {
-        return results.stream().map(UpgradeResult::describe).collect(Collectors.joining("\n"));
+        return results.stream().map(UpgradeResult::describe).collect(Lines.joiningBlocks());
     }
 
     /**

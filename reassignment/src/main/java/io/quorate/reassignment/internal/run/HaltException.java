@@ -10,6 +10,7 @@ import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ public final class HaltException extends RuntimeException {
     /** Returns a problem of the cluster for each sentence. */
     public static List<Problem> problemsOf(Problem.Kind kind, List<String> sentences) {
         return sentences.stream()
-                .<Problem>map(sentence -> Reason.of(kind, new Subject.Cluster(), sentence))
+                .<Problem>map(sentence -> new Reason(kind, new Subject.Cluster(), sentence, Optional.empty()))
                 .toList();
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.internal.text.Lines;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightFinding;
@@ -27,15 +29,15 @@ final class MigrationText {
         plan.preflight().findings().forEach(found -> lines.add("  " + findingText.apply(found)));
         Map<String, String> inherited = new InheritedSettings(plan.survey().settings(), plan.request()).values();
         if (!inherited.isEmpty()) {
-            lines.add("Controller settings copied from the brokers: " + inherited);
+            lines.add(Text.printable("Controller settings copied from the brokers: " + inherited));
         }
         if (!plan.request().controllerSettings().isEmpty()) {
             lines.add("Controller settings from the request: "
                     + new TreeMap<>(plan.request().controllerSettings()).keySet());
         }
         if (!plan.request().brokerSettings().isEmpty()) {
-            lines.add("Broker settings from the request: "
-                    + Secrets.hide(plan.request().brokerSettings()));
+            lines.add(Text.printable("Broker settings from the request: "
+                    + Secrets.hide(plan.request().brokerSettings())));
         }
         Map<String, String> given = new TreeMap<>(plan.request().controllerSettings());
         given.putAll(plan.request().brokerSettings());
@@ -50,7 +52,7 @@ final class MigrationText {
         }
         lines.add("Point of no return: when a controller that was restarted without ZooKeeper"
                 + " becomes the active controller. Only finalizeMigration does that.");
-        return String.join("\n", lines);
+        return Lines.joinBlocks(lines);
     }
 
     private static String reachedBy(MigrationPhase phase) {

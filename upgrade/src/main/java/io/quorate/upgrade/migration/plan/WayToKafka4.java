@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
@@ -113,7 +114,7 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
             case MIGRATION -> lines.add(migration.describe());
             case UPGRADE -> lines.add(upgrade.map(UpgradePlan::describe).orElse(""));
         }
-        return String.join("\n", lines);
+        return Lines.joinBlocks(lines);
     }
 
     private String line(Part one, String what) {

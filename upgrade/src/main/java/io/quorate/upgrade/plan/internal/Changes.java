@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan.internal;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * Works out what a request changes on each node, and which nodes it restarts. A request can have a change for all nodes, one for each role
@@ -113,7 +113,7 @@ public final class Changes {
                 .map(step -> step instanceof RollbackStep.RollBack
                         ? "- this plan restarts no node, so only the restarts of an earlier run in the journal can be rolled back"
                         : "- " + step.describe())
-                .collect(Collectors.joining("\n"));
+                .collect(Lines.joining());
     }
 
     /** Returns the roll without the nodes that a run skips, because they already run its release and get no new settings. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan.internal;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
@@ -53,17 +54,22 @@ public final class FindingText {
                 + finding.override().map(why -> " (overridden: " + why + ")").orElse("");
         if ((check == PreflightCheck.CONFIGS || check == PreflightCheck.CIDR_ACLS) && saw.size() > 1) {
             // A list of things to do, so none is left out.
-            return verdict + ":\n    - "
-                    + String.join("\n    - ", saw.stream().map(toLine).toList())
-                    + (remedy.isEmpty() ? "" : "\n    " + remedy);
+            return Lines.under(verdict + ":", "    - ", saw.stream().map(toLine).toList())
+                    + (remedy.isEmpty() ? "" : Lines.next("    " + remedy));
         }
         List<Observation> shown = saw.stream().map(FindingText::shortened).toList();
         String found = TopicRiskFindings.namesTopicsAtRisk(check) && saw.size() > SHOWN
-                ? String.join(";\n    ", TopicRiskFindings.mergeSimilarLines(shown))
-                : Text.clauses(shown.stream().map(toLine).toList(), SHOWN);
+                ? String.join(
+                        ";\n    ",
+                        TopicRiskFindings.mergeSimilarLines(shown).stream()
+                                .map(Text::printable)
+                                .toList())
+                : Text.printable(Text.clauses(shown.stream().map(toLine).toList(), SHOWN));
         return verdict
                 + (found.isEmpty() ? "" : ": " + found)
-                + (remedy.isEmpty() ? "" : (found.isEmpty() || found.endsWith(".") ? " " : ". ") + remedy);
+                + (remedy.isEmpty()
+                        ? ""
+                        : (found.isEmpty() || found.endsWith(".") ? " " : ". ") + Text.printable(remedy));
     }
 
     private static Observation shortened(Observation observation) {
