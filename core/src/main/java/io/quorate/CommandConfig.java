@@ -4,7 +4,7 @@ package io.quorate;
 import io.quorate.client.ClientConfigFile;
 import io.quorate.client.ConfiguredClient;
 import io.quorate.internal.admin.ClientSettings;
-import io.quorate.internal.file.DataFile;
+import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +20,7 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 
 /**
  * Reads a file for {@link QuorateConnector} as Kafka's tools read {@code --command-config}: as properties, whatever its name. Unlike them,
- * it refuses an application's configuration file.
+ * it refuses an application's configuration file, and a file whose encoding loses a setting.
  */
 final class CommandConfig {
     private CommandConfig() {}
@@ -28,7 +28,7 @@ final class CommandConfig {
     static Map<String, Object> read(Path file) {
         Map<String, Object> settings;
         try {
-            settings = new HashMap<>(DataFile.parse(TextFile.readProperties(file)));
+            settings = new HashMap<>(PropertiesEntry.readCommandConfig(file));
         } catch (IOException e) {
             throw new UncheckedIOException("Could not read " + file + ": " + TextFile.describeReadFailure(e), e);
         } catch (IllegalArgumentException e) {

@@ -124,7 +124,8 @@ public final class Quorate implements AutoCloseable {
      * values. The producer has one request in flight for each broker, so that retries keep the order. Raise {@code batch.size} to send
      * records faster.
      *
-     * <p>The overloads that take a file read it as properties in UTF-8, falling back to ISO-8859-1. To use a Spring Boot or Quarkus
+     * <p>The overloads that take a file read it as Kafka's tools do, as properties in ISO-8859-1, and so get the same password. They refuse
+     * a file in UTF-16, or with a byte order mark before its first key, because Kafka loses settings there. To use a Spring Boot or Quarkus
      * configuration file, pass {@code ClientConfigFile.read(file, profiles).config(role)}.
      *
      * <p><b>Wrong addresses.</b> With TLS, every connection is guarded against a response that would exhaust the heap (KAFKA-4090). Without

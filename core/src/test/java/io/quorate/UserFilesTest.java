@@ -7,9 +7,7 @@ import io.quorate.client.ClientAudit;
 import io.quorate.client.ClientConfigFile;
 import io.quorate.client.ConfiguredClient;
 import io.quorate.deploy.lint.LintReport;
-import io.quorate.deploy.lint.ManifestFile;
 import io.quorate.deploy.lint.ManifestLint;
-import io.quorate.internal.file.TextFile;
 import io.quorate.topic.yaml.TopicPolicyFile;
 import io.quorate.topic.yaml.TopicPolicyFileException;
 import java.io.IOException;
@@ -17,7 +15,9 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,14 +80,11 @@ class UserFilesTest {
     }
 
     private static LintReport lint(List<Path> files) throws IOException {
-        List<ManifestFile> all = new ArrayList<>();
+        Map<String, byte[]> all = new LinkedHashMap<>();
         for (Path file : files) {
-            boolean properties = file.toString().endsWith(".properties");
-            all.add(new ManifestFile(
-                    file.toString(),
-                    properties ? TextFile.readProperties(file) : TextFile.readReplacingInvalidBytes(file)));
+            all.put(file.toString(), Files.readAllBytes(file));
         }
-        return ManifestLint.lint(all);
+        return ManifestLint.lintBytes(all);
     }
 
     private static String audit(Path file) {

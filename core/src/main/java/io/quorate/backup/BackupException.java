@@ -6,7 +6,6 @@ import io.quorate.internal.file.TextFile;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ public final class BackupException extends KafkaOperationException {
     private static Problem.Kind kindOf(Exception cause) {
         return switch (cause) {
             case NoSuchFileException _ -> Problem.Kind.NOT_FOUND;
-            case CharacterCodingException _, IllegalArgumentException _ -> Problem.Kind.INVALID;
+            case IllegalArgumentException _ -> Problem.Kind.INVALID;
             default -> Problem.Kind.FAILED;
         };
     }
@@ -49,17 +48,9 @@ public final class BackupException extends KafkaOperationException {
                     "Cannot read the backup " + file + ": " + TextFile.describeReadFailure(notOpened) + ".",
                     cause);
         }
-        return unexpectedContent(file, kindOf(cause), cause);
-    }
-
-    static BackupException malformed(Path file, Exception cause) {
-        return unexpectedContent(file, Problem.Kind.INVALID, cause);
-    }
-
-    private static BackupException unexpectedContent(Path file, Problem.Kind kind, Exception cause) {
         return new BackupException(
                 file,
-                kind,
+                kindOf(cause),
                 "Cannot read the backup " + file + ": " + cause.getMessage()
                         + ". Expected a complete, unmodified file written by ClusterBackup.writeTo.",
                 cause);

@@ -2,13 +2,12 @@
 package io.quorate.backup;
 
 import io.quorate.backup.BackupLosses.Loss;
+import io.quorate.internal.document.JsonInput;
 import io.quorate.internal.file.FileReplacement;
-import io.quorate.internal.file.TextFile;
 import io.quorate.internal.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -143,10 +142,8 @@ final class BackupFile {
 
     /** A damaged backup, or one of a later release, still begins as a JSON object. An empty placeholder does not. */
     private boolean mayBeBackup() {
-        try (InputStream in = TextFile.openAsUtf8(file)) {
-            return new String(in.readNBytes(1_024), StandardCharsets.UTF_8)
-                    .strip()
-                    .startsWith("{");
+        try (InputStream in = Files.newInputStream(file)) {
+            return JsonInput.beginsAsObject(in);
         } catch (IOException _) {
             return true;
         }

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.document.JsonInput;
 import io.quorate.internal.document.JsonTree;
-import io.quorate.internal.file.TextFile;
 import io.quorate.internal.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,8 +21,6 @@ import org.apache.kafka.common.acl.AclBinding;
 
 /** Parses the JSON document that {@link BackupWriter} writes. The error for a malformed document names the invalid field. */
 final class BackupReader {
-    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
-
     /**
      * The converters for JSON values, by path. Everything that grows with a cluster is converted while it is parsed, so the whole document
      * is never in memory as a tree.
@@ -54,11 +50,8 @@ final class BackupReader {
     }
 
     static ClusterBackup read(Path file) {
-        try (InputStream in = TextFile.openAsUtf8(file);
-                JsonParser json = JSON.createParser(in)) {
-            return backup(JsonTree.parse(json, PARTS));
-        } catch (JsonProcessingException e) {
-            throw BackupException.malformed(file, e);
+        try (InputStream in = Files.newInputStream(file)) {
+            return backup(JsonInput.read(in, PARTS));
         } catch (IOException | IllegalArgumentException e) {
             throw BackupException.notRead(file, e);
         }

@@ -3,7 +3,6 @@ package io.quorate.client;
 
 import io.quorate.internal.file.TextFile;
 import io.quorate.internal.settings.ApplicationSettings;
-import io.quorate.internal.settings.SettingsFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -39,20 +38,16 @@ import java.util.Map;
  * <p>A file that is not for Spring Boot, Quarkus or Connect may put Kafka's keys under custom prefixes, as in {@code myapp.acks}. The
  * {@code read} methods treat each prefix as a plain client file, if the file also sets {@code bootstrap.servers} under that prefix.
  *
+ * <p>A file is decoded as the program that loads it decodes it. Kafka and Spring Boot read properties as ISO-8859-1, and Quarkus as UTF-8.
+ * A setting that they do not get as it was typed has the finding F04. YAML and JSON may be in UTF-8 or UTF-16, and variables in UTF-8. A
+ * file that its program cannot load is refused.
+ *
  * <p>Quarkus channels get SmallRye's defaults, such as {@code acks=1}. The Quarkus profile is {@code prod} unless you name another.
  *
  * <p>Config files for brokers, MirrorMaker, Micronaut and Spring Cloud Stream are refused. Reading YAML files requires
  * {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency. This class is immutable.
  */
 public final class ClientConfigFile {
-    private static final AuditFinding BYTE_ORDER_MARK_FINDING = new AuditFinding(
-            "F04",
-            Severity.WARNING,
-            "",
-            "byte-order mark or UTF-16",
-            "Java does not support this in a properties file: the client loses the first setting, or all of them",
-            "Save the file as UTF-8 without a byte-order mark");
-
     private final FileClients clients;
     private final List<AuditFinding> findings;
 
@@ -64,7 +59,7 @@ public final class ClientConfigFile {
     /**
      * Reads a single file, without applying profiles.
      *
-     * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
+     * @param file the file
      * @return its clients
      * @throws UncheckedIOException if it cannot be read
      * @throws IllegalArgumentException if it has an unsupported format, or contains no client settings
@@ -81,7 +76,7 @@ public final class ClientConfigFile {
      * Reads a file together with its sibling files, as Spring Boot and Quarkus do. A sibling file has the same base name, with another
      * extension or with a profile suffix, such as {@code application-prod.yml}.
      *
-     * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
+     * @param file the file
      * @param profiles the active profiles, in order; if the list is empty, the profiles that the files activate are used
      * @return the clients
      * @throws UncheckedIOException if a file cannot be read
@@ -94,7 +89,7 @@ public final class ClientConfigFile {
     /**
      * Reads a file as {@link #read(Path, List)} does, and also applies the application's environment variables.
      *
-     * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
+     * @param file the file
      * @param profiles the active profiles, in order; if the list is empty, the profiles that the files activate are used
      * @param variables the environment variables, such as {@code SPRING_KAFKA_BOOTSTRAP_SERVERS}
      * @return the clients
@@ -117,10 +112,10 @@ public final class ClientConfigFile {
     /**
      * Reads a file of environment variables, one per line, in the format that Docker and shells accept.
      *
-     * @param file a file in UTF-8 or UTF-16
+     * @param file a file in UTF-8
      * @return the variables for {@link #read(Path, List, Map)}
      * @throws UncheckedIOException if it cannot be read
-     * @throws IllegalArgumentException if a line is not of the form {@code NAME=value}
+     * @throws IllegalArgumentException if it is in another encoding, or a line is not of the form {@code NAME=value}
      */
     public static Map<String, String> readVariables(Path file) {
         try {
@@ -130,15 +125,15 @@ public final class ClientConfigFile {
         }
     }
 
-    private static ClientConfigFile fromSettings(Path file, ApplicationSettings settings, Map<String, String> variables)
-            throws IOException {
+    private static ClientConfigFile fromSettings(
+            Path file, ApplicationSettings settings, Map<String, String> variables) {
         try {
             FileClients clients = FileClients.of(SpringVariables.withVariables(settings, variables), true);
-            boolean isMarked =
-                    SettingsFormat.of(file) == SettingsFormat.PROPERTIES && TextFile.hasByteOrderMarkOrIsUtf16(file);
-            return new ClientConfigFile(clients, isMarked ? List.of(BYTE_ORDER_MARK_FINDING) : List.of());
+            return new ClientConfigFile(clients, EncodingFindings.of(settings, clients));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "Could not read " + file + ": " + e.getMessage() + EncodingFindings.describeByteOrderMark(settings),
+                    e);
         }
     }
 
@@ -154,8 +149,7 @@ public final class ClientConfigFile {
      * @throws IllegalArgumentException if it is not in that format
      */
     public static ClientConfigFile parse(String content) {
-        return new ClientConfigFile(
-                FileClients.of(ApplicationSettings.parse(content, SettingsFormat.PROPERTIES), false), List.of());
+        return new ClientConfigFile(FileClients.of(ApplicationSettings.parseProperties(content), false), List.of());
     }
 
     /** {@return whether the file configures a Spring Boot application, that is, it has keys that begin with {@code spring.kafka.}} */

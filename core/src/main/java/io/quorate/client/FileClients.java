@@ -39,7 +39,7 @@ interface FileClients {
             return ConnectClients.ofWorker(written);
         }
         if (QuarkusClients.isQuarkusFile(names)) {
-            QuarkusClients clients = new QuarkusClients(settings);
+            QuarkusClients clients = new QuarkusClients(settings.withPropertiesInUtf8());
             if (rejectUnsupported && !clients.isOfKafka()) {
                 throw new IllegalArgumentException(
                         "its channels specify no connector, or one other than Kafka's. If they are Kafka channels, set"

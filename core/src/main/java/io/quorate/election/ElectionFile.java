@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.election;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
+import io.quorate.internal.document.JsonInput;
 import io.quorate.internal.document.JsonTree;
-import io.quorate.internal.file.TextFile;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -17,13 +13,12 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Reads the JSON file of {@code kafka-leader-election.sh}, for {@link Elections}. */
 final class ElectionFile {
-    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
+    private static final String EXAMPLE = "{\"partitions\":[{\"topic\":\"NAME\",\"partition\":0}]}";
 
     private ElectionFile() {}
 
     static Set<TopicPartition> read(Path file) throws IOException {
-        try (JsonParser json = JSON.createParser(TextFile.read(file))) {
-            JsonTree document = JsonTree.parse(json, Map.of("partitions.[]", ElectionFile::partition));
+        return JsonInput.readFile(file, Map.of("partitions.[]", ElectionFile::partition), EXAMPLE, document -> {
             Set<TopicPartition> partitions = new LinkedHashSet<>();
             for (TopicPartition partition :
                     document.get("partitions").list(entry -> entry.valueAs(TopicPartition.class))) {
@@ -32,13 +27,7 @@ final class ElectionFile {
                 }
             }
             return Collections.unmodifiableSet(partitions);
-        } catch (JsonProcessingException e) {
-            String line =
-                    e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
-            throw invalid(file, "invalid JSON" + line, e);
-        } catch (CharConversionException | IllegalArgumentException e) {
-            throw invalid(file, String.valueOf(e.getMessage()), e);
-        }
+        });
     }
 
     private static TopicPartition partition(JsonTree entry) {
@@ -50,10 +39,5 @@ final class ElectionFile {
         }
         return new TopicPartition(
                 entry.get("topic").text(), entry.get("partition").integer());
-    }
-
-    private static IllegalArgumentException invalid(Path file, String problem, Exception cause) {
-        return new IllegalArgumentException(
-                file + ": " + problem + ". Expected {\"partitions\":[{\"topic\":\"NAME\",\"partition\":0}]}", cause);
     }
 }

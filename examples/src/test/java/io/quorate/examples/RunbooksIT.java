@@ -100,7 +100,7 @@ class RunbooksIT {
 
     @Test
     void anOnboardedUserWritesAndReadsItsTopicAndKeepsItsPassword() throws Exception {
-        Path password = Files.writeString(directory.resolve("password"), "first-secret\n");
+        Path password = Files.writeString(directory.resolve("password"), "\uFEFFfirst-secret\n");
         String mechanism = String.valueOf(root.get("sasl.mechanism")).replace('-', '_');
         String command = "onboard shop --topic shop.orders --partitions 2 --mechanism " + mechanism;
         String file = "--password-file=" + password;

@@ -55,6 +55,15 @@ class TopologyExamplesTest {
     }
 
     @Test
+    void aDirectoryIsLintedWhateverTheCaseOfItsExtensions() throws Exception {
+        Files.writeString(directory.resolve("compose.YML"), "services: [");
+        Files.writeString(directory.resolve("server.PROPERTIES"), "\uFEFFprocess.roles=broker\nnode.id=1\n");
+
+        assertThat(Examples.call("lint", directory.toString()).out())
+                .contains("compose.YML:1: not read", "server.PROPERTIES:1: ERROR K34");
+    }
+
+    @Test
     void toleranceIsARunbooksTable() throws Exception {
         Examples.Ended ended = Examples.call("tolerance", "--layout", "separate");
 

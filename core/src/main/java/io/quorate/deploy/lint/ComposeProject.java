@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @param services all services, merged
  */
 record ComposeProject(String file, Map<String, Yaml> services) {
-    private static final Pattern OVERRIDE = Pattern.compile("(docker-)?compose\\.override\\.ya?ml");
+    private static final Pattern OVERRIDE = Pattern.compile("(docker-)?compose\\.override\\.(?i:ya?ml)");
 
     static boolean isCompose(Yaml document) {
         return document.at("kind").isMissing()

@@ -118,7 +118,7 @@ final class ComposeReader {
             String source = volume.text()
                     .map(text -> text.split(":", -1)[0])
                     .orElse(volume.at("source").textOr(""));
-            if (!source.endsWith(".properties") || source.contains("log4j")) {
+            if (ManifestFormat.of(source) != ManifestFormat.PROPERTIES || source.contains("log4j")) {
                 continue;
             }
             Optional<List<LintedSetting>> known = variables.useFile(source, volume.place());

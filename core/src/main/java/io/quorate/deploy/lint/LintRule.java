@@ -71,7 +71,7 @@ public enum LintRule {
     K32("There are fewer brokers than replicas"),
     /** ZooKeeper servers do not form an ensemble. */
     K33("ZooKeeper servers do not form an ensemble"),
-    /** A value has the wrong type or format, or is outside the range that Kafka accepts. */
+    /** A value has the wrong type or format, or is outside the range that Kafka accepts; or the encoding of a file changes a setting. */
     K34("A value has the wrong type or format");
 
     private final String title;

@@ -3,14 +3,18 @@ package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.internal.config.Redaction;
+import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.TextFile;
 import io.quorate.internal.jar.OptionalJar;
+import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Checks Compose files, Kubernetes manifests, Strimzi resources, {@code server.properties} and {@code .env} files, and
@@ -74,8 +78,6 @@ import java.util.OptionalInt;
  * </ul>
  */
 public final class ManifestLint {
-    /** Some editors write a byte order mark, and some decoders leave it in the text. */
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
     /** What decoders substitute for bytes that are invalid in the file's encoding. */
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
@@ -110,26 +112,73 @@ public final class ManifestLint {
     private ManifestLint() {}
 
     /**
-     * Checks deployment files.
+     * Checks the texts of deployment files. A text does not show how its file was saved, so any setting of a properties file with a
+     * character outside ASCII gets a warning; {@link #lintBytes} knows better.
      *
      * @param files all files of one cluster, or of several
      * @return the report, even if some files cannot be read
      * @throws IllegalStateException if a file is YAML or JSON, and the optional {@code snakeyaml-engine} is not on the class path
      */
     public static LintReport lint(List<ManifestFile> files) {
+        return lint(files, entry -> entry.text().chars().anyMatch(character -> character > 0x7F), new Manifests());
+    }
+
+    /**
+     * Checks deployment files as they are saved. Each is decoded as the program that loads it decodes it: properties as ISO-8859-1, YAML
+     * and JSON as UTF-8 or UTF-16, and variables as UTF-8.
+     *
+     * @param files the bytes of each file, by a name such as {@link ManifestFile} takes
+     * @return the report, even if some files cannot be decoded or read
+     * @throws IllegalStateException if a file is YAML or JSON, and the optional {@code snakeyaml-engine} is not on the class path
+     */
+    public static LintReport lintBytes(Map<String, byte[]> files) {
         Manifests found = new Manifests();
+        List<ManifestFile> decoded = new ArrayList<>();
+        files.forEach((name, bytes) -> {
+            try {
+                decoded.add(new ManifestFile(name, ManifestFormat.decode(name, bytes)));
+            } catch (CharacterCodingException _) {
+                found.reportNotRead(new Place(name, 1), TextFile.NOT_UTF_8);
+            }
+        });
+        return lint(decoded, PropertiesEntry::wasSavedInAnotherEncoding, found);
+    }
+
+    private static LintReport lint(List<ManifestFile> files, Predicate<PropertiesEntry> isMisread, Manifests found) {
         Map<String, List<LintedSetting>> texts = new LinkedHashMap<>();
         Map<String, List<Yaml>> documents = new LinkedHashMap<>();
         for (ManifestFile file : files) {
             try {
-                parseFile(file, texts, documents);
-                checkEncoding(file, found);
+                String name = file.name();
+                String text = TextFile.withoutByteOrderMark(file.content());
+                TextFile.sizeProblem(text).ifPresent(why -> {
+                    throw new UnreadableFile(1, why);
+                });
+                Function<Integer, Place> places = line -> new Place(name, line);
+                switch (ManifestFormat.of(name)) {
+                    case YAML -> {
+                        OptionalJar.SNAKEYAML_ENGINE.require("Cannot check " + name);
+                        documents.put(name, YamlReader.read(name, text));
+                        checkEncoding(file, found);
+                    }
+                    // Kafka does not drop a byte order mark.
+                    case PROPERTIES ->
+                        texts.put(name, SettingsFileParser.read(file.content(), isMisread, places, found));
+                    case ENV -> texts.put(name, SettingsFileParser.readEnvFile(text, places));
+                    case UNKNOWN ->
+                        throw new UnreadableFile(
+                                1, "unknown file type: expected .yaml, .yml, .json, .properties or .env");
+                }
             } catch (UnreadableFile e) {
                 found.reportNotRead(new Place(file.name(), e.line()), e.reason());
             }
         }
+        return check(new ManifestReader(found, texts, documents), found);
+    }
+
+    private static LintReport check(ManifestReader reader, Manifests found) {
         try {
-            new ManifestReader(found, texts, documents).read();
+            reader.read();
         } catch (ExpansionLimit.TooLarge e) {
             found.reportNotRead(e.place(), String.valueOf(e.getMessage()));
             return new LintReport(List.of(), List.copyOf(found.notRead), List.of(), List.of());
@@ -175,36 +224,12 @@ public final class ManifestLint {
     /** Reports a YAML or JSON file with invalid UTF-8. Docker Compose and kubectl reject it, even if the bytes are in a comment. */
     private static void checkEncoding(ManifestFile file, Manifests found) {
         int lost = file.content().indexOf(REPLACEMENT_CHARACTER);
-        if (lost >= 0 && isYaml(file.name())) {
+        if (lost >= 0) {
             int line = (int) file.content().substring(0, lost).lines().count();
             found.reportNotRead(
                     new Place(file.name(), Math.max(1, line)),
                     "this line is not valid UTF-8 (it may be Windows-1252 or ISO-8859-1): Docker Compose and"
                             + " kubectl reject the file. Save it as UTF-8");
-        }
-    }
-
-    private static boolean isYaml(String name) {
-        return name.endsWith(".yaml") || name.endsWith(".yml") || name.endsWith(".json");
-    }
-
-    private static void parseFile(
-            ManifestFile file, Map<String, List<LintedSetting>> texts, Map<String, List<Yaml>> documents) {
-        String name = file.name();
-        String text =
-                file.content().startsWith(BYTE_ORDER_MARK) ? file.content().substring(1) : file.content();
-        TextFile.sizeProblem(text).ifPresent(why -> {
-            throw new UnreadableFile(1, why);
-        });
-        if (isYaml(name)) {
-            OptionalJar.SNAKEYAML_ENGINE.require("Cannot check " + name);
-            documents.put(name, YamlReader.read(name, text));
-        } else if (name.endsWith(".properties")) {
-            texts.put(name, SettingsFileParser.read(text, line -> new Place(name, line)));
-        } else if (name.endsWith(".env")) {
-            texts.put(name, SettingsFileParser.readEnvFile(text, line -> new Place(name, line)));
-        } else {
-            throw new UnreadableFile(1, "unknown file type: expected .yaml, .yml, .json, .properties or .env");
         }
     }
 

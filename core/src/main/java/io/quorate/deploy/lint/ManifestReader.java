@@ -69,7 +69,7 @@ final class ManifestReader {
 
     /** Returns the node that a properties or env file describes on its own, or empty if it sets no typical broker property. */
     private Optional<KafkaNode> standaloneNode(String file, List<LintedSetting> settings) {
-        boolean isEnvFile = file.endsWith(".env");
+        boolean isEnvFile = ManifestFormat.of(file) == ManifestFormat.ENV;
         boolean bitnami = settings.stream().anyMatch(setting -> setting.key().startsWith("KAFKA_CFG_"));
         KafkaImage image = KafkaImage.of(bitnami ? "bitnamilegacy/kafka" : "apache/kafka");
         KafkaNode node = new KafkaNode(file, new Place(file, 1), KafkaImage.NONE);

@@ -2,13 +2,16 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
-import io.quorate.internal.file.DataFile;
+import io.quorate.deploy.lint.LintFinding.Severity;
+import io.quorate.internal.file.EnvFile;
+import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.TextFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Parses properties files and env files for {@link ManifestLint}, and values of ConfigMaps for {@link KubernetesReader}. Each setting keeps
@@ -32,23 +35,41 @@ final class SettingsFileParser {
 
     /**
      * Parses a properties file entry by entry with {@code Properties.load}. Unlike that method, it strips whitespace from the end of a
-     * value, and returns every occurrence of a repeated key.
+     * value, and returns every occurrence of a repeated key. In a broker's file, it reports what Kafka does not get as it was typed.
+     *
+     * @param isMisread whether Kafka gets other characters for an entry
      */
-    static List<LintedSetting> read(String text, Function<Integer, Place> places) {
+    static List<LintedSetting> read(
+            String text, Predicate<PropertiesEntry> isMisread, Function<Integer, Place> places, Manifests found) {
         List<LintedSetting> settings = new ArrayList<>();
-        String[] lines = text.split("\\R", -1);
-        for (int i = 0; i < lines.length; i++) {
-            int line = i + 1;
-            StringBuilder entryText = new StringBuilder(lines[i]);
-            boolean isComment =
-                    lines[i].strip().startsWith("#") || lines[i].strip().startsWith("!");
-            while (!isComment && isContinued(entryText) && i + 1 < lines.length) {
-                i++;
-                entryText.append('\n').append(lines[i]);
+        List<LintFinding> misread = new ArrayList<>();
+        for (PropertiesEntry entry : PropertiesEntry.split(text)) {
+            if (!entry.isSetting()) {
+                continue;
             }
-            parseEntry(entryText.toString(), line)
-                    .forEach((key, value) ->
-                            settings.add(LintedSetting.of(key, value.stripTrailing(), places.apply(line))));
+            Place place = places.apply(entry.line());
+            Map<String, String> parsed = parseEntry(entry);
+            if (entry.isBehindByteOrderMark()) {
+                misread.add(new LintFinding(
+                        LintRule.K34,
+                        Severity.ERROR,
+                        place,
+                        "a byte order mark becomes part of the key, so Kafka loses this setting",
+                        PropertiesEntry.SAVE_WITHOUT_MARK));
+                continue;
+            }
+            if (isMisread.test(entry)) {
+                misread.add(new LintFinding(
+                        LintRule.K34,
+                        Severity.WARNING,
+                        place,
+                        "Kafka reads the file as ISO-8859-1, so in any other encoding this setting gets other characters than were typed",
+                        PropertiesEntry.WRITE_ESCAPES));
+            }
+            parsed.forEach((key, value) -> settings.add(LintedSetting.of(key, value.stripTrailing(), place)));
+        }
+        if (mentionsBrokerKey(text)) {
+            found.readerFindings.addAll(misread);
         }
         return settings;
     }
@@ -56,7 +77,7 @@ final class SettingsFileParser {
     /** Parses a value of a ConfigMap. It may be a script or another program's file, so it is skipped unless it mentions a broker key. */
     static List<LintedSetting> ofConfigMap(Yaml value, Manifests found) {
         String text = value.textOr("");
-        if (TYPICAL_BROKER_KEYS.stream().noneMatch(text::contains)) {
+        if (!mentionsBrokerKey(text)) {
             return List.of();
         }
         // A block begins on the line after its key.
@@ -66,52 +87,31 @@ final class SettingsFileParser {
             TextFile.sizeProblem(text).ifPresent(why -> {
                 throw new UnreadableFile(0, why);
             });
-            return read(text, places);
+            return read(PropertiesEntry.asMounted(text), PropertiesEntry::wasSavedInAnotherEncoding, places, found);
         } catch (UnreadableFile e) {
             found.reportNotRead(places.apply(e.line()), e.reason());
             return List.of();
         }
     }
 
-    /** Whether the line ends with an odd number of backslashes, which continues it on the next line. */
-    private static boolean isContinued(CharSequence line) {
-        int count = 0;
-        while (count < line.length() && line.charAt(line.length() - 1 - count) == '\\') {
-            count++;
-        }
-        return count % 2 == 1;
+    private static boolean mentionsBrokerKey(String text) {
+        return TYPICAL_BROKER_KEYS.stream().anyMatch(text::contains);
     }
 
-    private static Map<String, String> parseEntry(String line, int number) {
+    private static Map<String, String> parseEntry(PropertiesEntry entry) {
         try {
-            return DataFile.parse(line);
-        } catch (IllegalArgumentException _) {
-            throw new UnreadableFile(
-                    number, "\\u is not followed by four hexadecimal digits. Write a backslash as \\\\");
+            return PropertiesEntry.parse(List.of(entry));
+        } catch (IllegalArgumentException e) {
+            throw new UnreadableFile(entry.line(), String.valueOf(e.getMessage()));
         }
     }
 
-    /**
-     * Reads lines of {@code NAME=value}: a value may be in quotes and followed by a comment, and {@code export} may stand before the name.
-     * This is a subset of Compose's format: variables, escapes and values of several lines are not interpreted.
-     */
     static List<LintedSetting> readEnvFile(String text, Function<Integer, Place> places) {
         List<LintedSetting> settings = new ArrayList<>();
-        String[] lines = text.split("\\R", -1);
-        for (int i = 0; i < lines.length; i++) {
-            String line = lines[i].strip().replaceFirst("^export\\s+", "");
-            int equals = line.indexOf('=');
-            if (equals < 1 || line.startsWith("#")) {
-                continue;
-            }
-            String value = line.substring(equals + 1).strip();
-            boolean quoted = value.matches("(?s)\"[^\"]*\"(\\s+#.*)?|'[^']*'(\\s+#.*)?");
-            settings.add(LintedSetting.of(
-                    line.substring(0, equals).strip(),
-                    quoted
-                            ? value.substring(1, value.indexOf(value.charAt(0), 1))
-                            : value.replaceFirst("(?<!\\s)\\s++#.*", ""),
-                    places.apply(i + 1)));
+        try {
+            EnvFile.parse(text, (line, name, value) -> settings.add(LintedSetting.of(name, value, places.apply(line))));
+        } catch (IllegalArgumentException e) {
+            throw new UnreadableFile(1, String.valueOf(e.getMessage()));
         }
         return settings;
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads and writes files: text in the encodings in which people save it, CSV, properties, atomic replacements, and the locked files of journals. */
+/** Reads and writes files: text, CSV, properties, environment variables, atomic replacements, and the locked files of journals. */
 @NullMarked
 package io.quorate.internal.file;
 

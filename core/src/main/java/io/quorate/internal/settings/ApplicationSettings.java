@@ -3,6 +3,7 @@ package io.quorate.internal.settings;
 
 import io.quorate.internal.file.TextFile;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -88,28 +89,40 @@ public final class ApplicationSettings {
      * @param file a file with one {@code NAME=value} on each line
      * @return the values by name
      * @throws IOException if the file cannot be read
-     * @throws IllegalArgumentException if a line has another form
+     * @throws IllegalArgumentException if it is not in UTF-8, or a line has another form
      */
     public static Map<String, String> readVariables(Path file) throws IOException {
         try {
-            String text = TextFile.readReplacingInvalidBytes(file);
-            SettingsFormat.requireWithinLimits(text);
-            return VariableLines.read(text);
+            return SettingsFormat.variables(TextFile.readBytes(file));
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("Could not read " + file + ": " + TextFile.NOT_UTF_8, e);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }
     }
 
     /**
-     * Parses the content of one file, without profiles.
+     * Parses the content of one properties file, without profiles.
      *
      * @param text the content
-     * @param format its format
      * @return the settings
      * @throws IllegalArgumentException if the text is not in this format
      */
-    public static ApplicationSettings parse(String text, SettingsFormat format) {
-        return ofOneFile("the file", format.documents(text), Map.of());
+    public static ApplicationSettings parseProperties(String text) {
+        List<Document> documents =
+                SettingsFormat.properties(SettingsFormat.requireWithinLimits(text), _ -> SavedProperties.NONE);
+        return ofOneFile("the file", documents, Map.of());
+    }
+
+    /** {@return a copy whose properties files are decoded as Quarkus decodes them} */
+    public ApplicationSettings withPropertiesInUtf8() {
+        return new ApplicationSettings(
+                documents.stream().map(Document::withPropertiesInUtf8).toList(), variables, loading);
+    }
+
+    /** {@return what the active documents of properties files have} */
+    public List<SavedProperties> savedProperties() {
+        return documents.stream().map(Document::saved).toList();
     }
 
     /**

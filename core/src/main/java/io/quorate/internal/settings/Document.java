@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
+import io.quorate.internal.file.PropertiesEntry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,15 +18,26 @@ final class Document {
     private final Map<String, String> entries;
     private final Map<String, WrittenSetting> settings = new LinkedHashMap<>();
     private final @Nullable String repeatedKey;
+    private final SavedProperties saved;
 
     Document(Map<String, String> entries) {
-        this(entries, Set.of(), null);
+        this(entries, SavedProperties.NONE);
+    }
+
+    Document(Map<String, String> entries, SavedProperties saved) {
+        this(entries, Set.of(), null, saved);
     }
 
     /** Creates a document of YAML, with the names whose values are floats, and the first key that a mapping repeats. */
     Document(Map<String, String> entries, Set<String> floats, @Nullable String repeatedKey) {
+        this(entries, floats, repeatedKey, SavedProperties.NONE);
+    }
+
+    private Document(
+            Map<String, String> entries, Set<String> floats, @Nullable String repeatedKey, SavedProperties saved) {
         this.entries = entries;
         this.repeatedKey = repeatedKey;
+        this.saved = saved;
         entries.forEach((name, value) -> {
             WrittenSetting setting = new WrittenSetting(name, SettingName.of(name), value, floats.contains(name));
             // If a setting is written in two spellings, the one in lower case without underscores wins.
@@ -34,6 +46,16 @@ final class Document {
                     setting,
                     (one, two) -> one.hasCanonicalSpelling() || !two.hasCanonicalSpelling() ? one : two);
         });
+    }
+
+    SavedProperties saved() {
+        return saved;
+    }
+
+    Document withPropertiesInUtf8() {
+        List<PropertiesEntry> inUtf8 =
+                saved.entries().stream().map(PropertiesEntry::inUtf8).toList();
+        return inUtf8.equals(saved.entries()) ? this : new Document(PropertiesEntry.parse(inUtf8), saved);
     }
 
     Map<String, String> asWritten() {

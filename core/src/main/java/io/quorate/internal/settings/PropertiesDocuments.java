@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
-import io.quorate.internal.file.DataFile;
+import io.quorate.internal.file.PropertiesEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,42 +16,38 @@ final class PropertiesDocuments {
     private static final Pattern SEPARATOR = Pattern.compile("[#!]---\\s*");
     private static final Pattern CODE_OR_MARKUP = Pattern.compile("[(){};,]|^<");
 
+    /** Behind a byte order mark, Spring Boot binds even {@code #spring.kafka.…}, because it ignores such characters in a name. */
+    private static final Pattern SPRING_KEY = Pattern.compile("[^\\w\\s]++spring\\.");
+
     private PropertiesDocuments() {}
 
-    static List<Map<String, String>> read(String text) {
-        List<StringBuilder> documents = new ArrayList<>(List.of(new StringBuilder()));
+    /** Returns the settings of each document, without comments and blank lines. */
+    static List<List<PropertiesEntry>> split(String text) {
+        List<List<PropertiesEntry>> documents = new ArrayList<>(List.of(new ArrayList<>()));
         boolean isAfterSeparator = false;
-        boolean continuesValue = false;
         String markerBefore = "";
-        for (String line : text.lines().toList()) {
-            String content = line.stripLeading();
-            if (!continuesValue && (content.startsWith("#") || content.startsWith("!"))) {
+        for (PropertiesEntry entry : PropertiesEntry.split(text)) {
+            String content = entry.text().stripLeading();
+            if (content.startsWith("#") || content.startsWith("!")) {
                 String marker = content.substring(0, 1);
-                isAfterSeparator = SEPARATOR.matcher(line).matches() && !marker.equals(markerBefore);
+                isAfterSeparator = SEPARATOR.matcher(entry.text()).matches() && !marker.equals(markerBefore);
                 markerBefore = isAfterSeparator ? markerBefore : marker;
                 continue;
             }
-            if (isAfterSeparator && !content.isEmpty()) {
-                documents.add(new StringBuilder());
-                isAfterSeparator = false;
+            if (entry.isSetting() || SPRING_KEY.matcher(content).lookingAt()) {
+                if (isAfterSeparator) {
+                    documents.add(new ArrayList<>());
+                    isAfterSeparator = false;
+                }
+                documents.getLast().add(entry);
             }
-            documents.getLast().append(line).append('\n');
-            continuesValue = endsWithUnescapedBackslash(line);
             markerBefore = "";
         }
-        return documents.stream().map(document -> entries(document.toString())).toList();
+        return documents;
     }
 
-    private static boolean endsWithUnescapedBackslash(String line) {
-        int start = line.length();
-        while (start > 0 && line.charAt(start - 1) == '\\') {
-            start--;
-        }
-        return (line.length() - start) % 2 == 1;
-    }
-
-    private static Map<String, String> entries(String text) {
-        Map<String, String> entries = DataFile.parse(text);
+    static Map<String, String> parse(List<PropertiesEntry> document) {
+        Map<String, String> entries = PropertiesEntry.parse(document);
         for (String name : entries.keySet()) {
             if (CODE_OR_MARKUP.matcher(name).find()) {
                 throw new IllegalArgumentException(

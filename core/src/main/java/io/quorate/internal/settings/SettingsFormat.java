@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import io.quorate.internal.document.JsonTree;
+import io.quorate.internal.document.JsonInput;
+import io.quorate.internal.file.EnvFile;
+import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.TextFile;
 import io.quorate.internal.jar.OptionalJar;
+import io.quorate.internal.yaml.YamlLoader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The file formats from which settings can be read. */
@@ -41,6 +47,9 @@ public enum SettingsFormat {
             Map.entry("class", "a compiled class"),
             Map.entry("jar", "an archive"));
 
+    /** A file with another name, or a pipe, may have the JSON of a connector. It is tested in the form of properties. */
+    private static final Pattern START_OF_JSON = Pattern.compile("(?:\u00EF\u00BB\u00BF)?\\s*+\\{");
+
     /**
      * Determines the format of a file from its name.
      *
@@ -65,55 +74,62 @@ public enum SettingsFormat {
     static List<Document> documents(Path file) throws IOException {
         try {
             SettingsFormat format = of(file);
-            String text =
-                    format == PROPERTIES ? TextFile.readProperties(file) : TextFile.readReplacingInvalidBytes(file);
-            boolean isJson = format == PROPERTIES && text.stripLeading().startsWith("{");
-            return (isJson ? JSON : format).documents(text);
+            byte[] bytes = TextFile.readBytes(file);
+            return switch (format) {
+                case YAML -> {
+                    OptionalJar.SNAKEYAML_ENGINE.require("it is YAML");
+                    yield YamlSettings.read(requireWithinLimits(YamlLoader.decode(bytes)));
+                }
+                case VARIABLES -> document(variables(bytes));
+                case PROPERTIES, JSON -> {
+                    String text = requireWithinLimits(PropertiesEntry.decode(bytes));
+                    String name = String.valueOf(file.getFileName());
+                    yield format == JSON || START_OF_JSON.matcher(text).lookingAt()
+                            ? document(json(bytes))
+                            : properties(text, entries -> new SavedProperties(name, entries));
+                }
+            };
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("Could not read " + file + ": " + TextFile.NOT_UTF_8, e);
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }
     }
 
-    List<Document> documents(String text) {
-        requireWithinLimits(text);
-        return switch (this) {
-            case PROPERTIES -> withinLimits(PropertiesDocuments.read(text));
-            case YAML -> yaml(text);
-            case JSON -> withinLimits(List.of(json(text)));
-            case VARIABLES -> withinLimits(List.of(VariableLines.read(text)));
-        };
-    }
-
-    private static List<Document> withinLimits(List<Map<String, String>> found) {
-        SettingsLimits.requireDocumentsWithinLimit(found.size());
+    static List<Document> properties(String text, Function<List<PropertiesEntry>, SavedProperties> toSaved) {
+        List<List<PropertiesEntry>> documents = PropertiesDocuments.split(text);
+        SettingsLimits.requireDocumentsWithinLimit(documents.size());
         SettingsLimits limits = new SettingsLimits();
-        found.forEach(document -> document.keySet().forEach(limits::count));
-        return found.stream().map(Document::new).toList();
+        List<Map<String, String>> settings =
+                documents.stream().map(PropertiesDocuments::parse).toList();
+        settings.forEach(document -> document.keySet().forEach(limits::count));
+        return IntStream.range(0, documents.size())
+                .mapToObj(i -> new Document(settings.get(i), toSaved.apply(documents.get(i))))
+                .toList();
     }
 
-    static void requireWithinLimits(String text) {
+    static Map<String, String> variables(byte[] file) throws CharacterCodingException {
+        Map<String, String> variables = new LinkedHashMap<>();
+        EnvFile.parse(requireWithinLimits(TextFile.decode(file)), (_, name, value) -> variables.put(name, value));
+        return variables;
+    }
+
+    private static List<Document> document(Map<String, String> settings) {
+        settings.keySet().forEach(new SettingsLimits()::count);
+        return List.of(new Document(settings));
+    }
+
+    static String requireWithinLimits(String text) {
         TextFile.sizeProblem(text).ifPresent(why -> {
             throw new IllegalArgumentException(why);
         });
+        return text;
     }
 
-    private static List<Document> yaml(String text) {
-        OptionalJar.SNAKEYAML_ENGINE.require("it is YAML");
-        return YamlSettings.read(text);
-    }
-
-    private static Map<String, String> json(String text) {
-        try (JsonParser json = JsonTree.parserFactoryBuilder().build().createParser(text)) {
-            Map<String, String> settings = new LinkedHashMap<>();
-            flatten("", JsonTree.parse(json).value(), settings, new SettingsLimits());
-            return settings;
-        } catch (JsonProcessingException e) {
-            String where =
-                    e.getLocation() == null ? "it" : "line " + e.getLocation().getLineNr();
-            throw new IllegalArgumentException(where + " is not valid JSON: " + e.getOriginalMessage(), e);
-        } catch (IOException e) {
-            throw new IllegalArgumentException("it is not valid JSON", e);
-        }
+    private static Map<String, String> json(byte[] file) throws IOException {
+        Map<String, String> settings = new LinkedHashMap<>();
+        flatten("", JsonInput.read(new ByteArrayInputStream(file), Map.of()).value(), settings, new SettingsLimits());
+        return settings;
     }
 
     private static void flatten(

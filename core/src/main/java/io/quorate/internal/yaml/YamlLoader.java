@@ -1,10 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.yaml;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ObjIntConsumer;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -22,6 +29,20 @@ public final class YamlLoader {
             .build();
 
     private YamlLoader() {}
+
+    /** Decodes a file as YAML parsers do: as UTF-8, unless a byte order mark names UTF-16 or UTF-32. The mark is dropped. */
+    public static String decode(byte[] file) throws CharacterCodingException {
+        try (Reader text = new YamlUnicodeReader(new ByteArrayInputStream(file))) {
+            // A buffer that grows would need more heap than docs/limits.md allows.
+            StringWriter all = new StringWriter(file.length);
+            text.transferTo(all);
+            return all.toString();
+        } catch (CharacterCodingException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /**
      * Returns all documents of a text, including empty ones. A caller may walk them recursively: the limits hold with aliases

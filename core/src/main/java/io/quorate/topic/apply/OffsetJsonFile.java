@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
+import io.quorate.internal.document.JsonInput;
 import io.quorate.internal.document.JsonTree;
-import io.quorate.internal.file.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -14,13 +11,13 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Reads the {@code --offset-json-file} of {@code kafka-delete-records.sh}. {@link RecordDeletion} calls it. */
 final class OffsetJsonFile {
-    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
+    private static final String EXAMPLE =
+            "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":60}]}";
 
     private OffsetJsonFile() {}
 
     static Map<TopicPartition, Long> read(Path file) throws IOException {
-        try (JsonParser json = JSON.createParser(TextFile.read(file))) {
-            JsonTree document = JsonTree.parse(json);
+        return JsonInput.readFile(file, Map.of(), EXAMPLE, document -> {
             if (document.optional("version", JsonTree::number).orElse(1L) != 1) {
                 throw document.get("version").unexpectedValue("1");
             }
@@ -33,23 +30,6 @@ final class OffsetJsonFile {
                 }
             }
             return offsets;
-        } catch (JsonProcessingException e) {
-            throw wrong(
-                    file,
-                    "invalid JSON"
-                            + (e.getLocation() == null
-                                    ? ""
-                                    : " in line " + e.getLocation().getLineNr()),
-                    e);
-        } catch (IllegalArgumentException e) {
-            throw wrong(file, String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private static IllegalArgumentException wrong(Path file, String why, Exception cause) {
-        return new IllegalArgumentException(
-                "Cannot read " + file + ": " + why
-                        + ". Expected {\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":60}]}.",
-                cause);
+        });
     }
 }

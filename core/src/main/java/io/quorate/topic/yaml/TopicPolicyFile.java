@@ -3,6 +3,7 @@ package io.quorate.topic.yaml;
 
 import io.quorate.internal.file.TextFile;
 import io.quorate.internal.jar.OptionalJar;
+import io.quorate.internal.yaml.YamlLoader;
 import io.quorate.topic.TopicPolicies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -119,7 +120,9 @@ public final class TopicPolicyFile {
                         List.of(file + ": has " + Files.size(file) + " bytes, at most " + MAX_FILE_SIZE + " are read"),
                         null);
             }
-            return parseAll(TextFile.read(file), file.toString());
+            byte[] bytes = TextFile.readBytes(file);
+            OptionalJar.SNAKEYAML_ENGINE.require("Cannot read " + file);
+            return parseAll(YamlLoader.decode(bytes), file.toString());
         } catch (IOException e) {
             throw new TopicPolicyFileException(
                     file.toString(), List.of(file + ": " + TextFile.describeReadFailure(e)), e);

@@ -213,7 +213,7 @@ class TopicPolicyFileTest {
         }
         Path latin1 = Files.write(dir.resolve("topics.yaml"), text.getBytes(ISO_8859_1));
         assertThatThrownBy(() -> TopicPolicyFile.read(latin1))
-                .hasMessageContaining("topics.yaml: line 2 is not valid UTF-8");
+                .hasMessageContaining("topics.yaml: it is not valid UTF-8. Save the file as UTF-8");
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.quorate.QuorateConnector;
 import io.quorate.client.AdminPreset;
 import io.quorate.client.ClientConfig;
 import io.quorate.internal.admin.ClientSettings;
-import io.quorate.internal.file.DataFile;
+import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.TextFile;
 import io.quorate.observe.ConnectionDiagnosis;
 import java.io.IOException;
@@ -157,7 +157,7 @@ public final class Connection {
     private Map<String, String> file() {
         if (file == null) {
             try {
-                file = commandConfig == null ? Map.of() : DataFile.parse(TextFile.readProperties(commandConfig));
+                file = commandConfig == null ? Map.of() : PropertiesEntry.readCommandConfig(commandConfig);
             } catch (IOException e) {
                 throw bad(
                         "--command-config " + commandConfig + " could not be read: " + TextFile.describeReadFailure(e));

@@ -7,8 +7,9 @@ import io.quorate.access.AccessGrant;
 import io.quorate.access.AccessRole;
 import io.quorate.access.apply.AccessOperations;
 import io.quorate.examples.connection.Connection;
+import io.quorate.internal.file.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -115,11 +116,17 @@ final class Onboard implements Callable<Integer> {
     /** No message names the file, in case somebody has given the password in its place. */
     private String password(Path file) {
         try {
-            List<String> lines = Files.readAllLines(file);
+            List<String> lines =
+                    TextFile.decode(TextFile.readBytes(file)).lines().toList();
             if (lines.size() != 1 || lines.getFirst().isBlank()) {
                 throw Runbooks.bad(spec, "--password-file must have exactly one line, with the password");
             }
+            if (lines.getFirst().indexOf(0) >= 0) {
+                throw new CharacterCodingException(); // UTF-16 without a byte order mark
+            }
             return lines.getFirst();
+        } catch (CharacterCodingException _) {
+            throw Runbooks.bad(spec, "--password-file could not be read: " + TextFile.NOT_UTF_8);
         } catch (IOException e) {
             throw Runbooks.bad(
                     spec, "--password-file could not be read: " + e.getClass().getSimpleName());

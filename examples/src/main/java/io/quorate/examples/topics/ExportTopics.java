@@ -10,6 +10,7 @@ import io.quorate.examples.connection.PartialOutput;
 import io.quorate.examples.connection.VisibilityOption;
 import io.quorate.internal.file.TextFile;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.yaml.YamlLoader;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.yaml.ClusterPolicyFile;
@@ -161,7 +162,7 @@ public final class ExportTopics implements Callable<Integer> {
             return false;
         }
         try {
-            String text = TextFile.read(file);
+            String text = YamlLoader.decode(TextFile.readBytes(file));
             return !text.isBlank() && !text.startsWith(PARTIAL_MARK);
         } catch (IOException _) {
             return true;

@@ -2,14 +2,13 @@
 package io.quorate.examples.topology;
 
 import io.quorate.deploy.lint.LintReport;
-import io.quorate.deploy.lint.ManifestFile;
 import io.quorate.deploy.lint.ManifestLint;
-import io.quorate.internal.file.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +44,7 @@ public final class Lint implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<ManifestFile> read = new ArrayList<>();
+        Map<String, byte[]> read = new LinkedHashMap<>();
         for (Path file : files) {
             if (Files.isDirectory(file)) {
                 try (Stream<Path> below = Files.walk(file)) {
@@ -53,33 +52,28 @@ public final class Lint implements Callable<Integer> {
                             .filter(Lint::isManifest)
                             .sorted()
                             .toList()) {
-                        read.add(read(each));
+                        read.put(each.toString(), read(each));
                     }
                 }
             } else {
-                read.add(read(file));
+                read.put(file.toString(), read(file));
             }
         }
-        LintReport report = ManifestLint.lint(read);
+        LintReport report = ManifestLint.lintBytes(read);
         System.out.print(json ? report.toJson() : report.describe());
         return report.hasErrors() ? 1 : 0;
     }
 
     private static boolean isManifest(Path file) {
-        return file.toString().matches(".*\\.(ya?ml|properties|env)");
+        return file.toString().matches("(?i).*\\.(ya?ml|properties|env)");
     }
 
-    private ManifestFile read(Path file) throws IOException {
+    private byte[] read(Path file) throws IOException {
         if (!Files.isRegularFile(file) || !Files.isReadable(file) || Files.size(file) > LARGEST) {
             throw new ParameterException(
                     java.util.Objects.requireNonNull(spec).commandLine(),
                     file + ": not a readable file of less than " + LARGEST + " bytes");
         }
-        return new ManifestFile(file.toString(), text(file));
-    }
-
-    private static String text(Path file) throws IOException {
-        boolean anyEncoding = file.toString().matches(".*\\.(properties|env)");
-        return anyEncoding ? TextFile.readProperties(file) : TextFile.readReplacingInvalidBytes(file);
+        return Files.readAllBytes(file);
     }
 }

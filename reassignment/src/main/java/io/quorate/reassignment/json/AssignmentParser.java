@@ -10,8 +10,8 @@ import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.TargetReplicas;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
+import java.io.Reader;
+import java.io.Writer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ final class AssignmentParser implements AutoCloseable {
     private final IntBuffer logDirs = new IntBuffer();
 
     /** {@code linesBefore}: how many lines of the file came before the JSON. */
-    AssignmentParser(InputStream in, int linesBefore) throws IOException {
+    AssignmentParser(Reader in, int linesBefore) throws IOException {
         this.json = JSON.createParser(in);
         this.linesBefore = linesBefore;
     }
@@ -46,8 +46,8 @@ final class AssignmentParser implements AutoCloseable {
         }
     }
 
-    /** Writes the bytes that the parser has buffered but not used to {@code rest}. Returns the number of lines before them. */
-    int release(OutputStream rest) throws IOException {
+    /** Writes the characters that the parser has buffered but not used to {@code rest}. Returns the number of lines before them. */
+    int release(Writer rest) throws IOException {
         json.releaseBuffered(rest);
         return linesBefore + json.currentLocation().getLineNr() - 1;
     }

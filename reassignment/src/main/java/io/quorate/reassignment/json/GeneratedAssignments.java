@@ -2,13 +2,14 @@
 package io.quorate.reassignment.json;
 
 import io.quorate.internal.file.TextFile;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import java.io.CharArrayWriter;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
-import java.io.SequenceInputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -28,14 +29,14 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
     private static final int MOST_TEXT = 1 << 16;
 
     /**
-     * Reads a file in UTF-8 or UTF-16. A file that contains only JSON is read as the current assignment.
+     * Reads a file in UTF-8. A file that contains only JSON is read as the current assignment.
      *
      * @param file the tool's output
      * @return both assignments
      * @throws IOException if it cannot be read
      */
     public static GeneratedAssignments read(Path file) throws IOException {
-        try (InputStream in = TextFile.openAsUtf8(file)) {
+        try (InputStream in = Files.newInputStream(file)) {
             return read(in);
         }
     }
@@ -49,33 +50,43 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
      * @throws ReassignmentJsonException if the input is not in the tool's output format
      */
     public static GeneratedAssignments read(InputStream in) throws IOException {
-        Text text = new Text(in);
-        PartitionAssignment current = text.readAssignment();
-        return text.skipTo('{')
-                ? new GeneratedAssignments(current, Optional.of(text.readAssignment()))
-                : new GeneratedAssignments(text.marked(current), Optional.empty());
+        try {
+            Text text = new Text(in);
+            PartitionAssignment current = text.readAssignment();
+            return text.skipTo('{')
+                    ? new GeneratedAssignments(current, Optional.of(text.readAssignment()))
+                    : new GeneratedAssignments(text.marked(current), Optional.empty());
+        } catch (CharacterCodingException e) {
+            throw new ReassignmentJsonException(TextFile.NOT_UTF_8, e);
+        }
     }
 
     static PartitionAssignment readFirst(InputStream in) throws IOException {
-        Text text = new Text(in);
-        PartitionAssignment assignment = text.readAssignment();
-        if (text.headed) {
-            text.skipTo(-1);
-        } else {
-            text.requireEnd();
+        try {
+            Text text = new Text(in);
+            PartitionAssignment assignment = text.readAssignment();
+            if (text.headed) {
+                text.skipTo(-1);
+            } else {
+                text.requireEnd();
+            }
+            return text.marked(assignment);
+        } catch (CharacterCodingException e) {
+            throw new ReassignmentJsonException(TextFile.NOT_UTF_8, e);
         }
-        return text.marked(assignment);
     }
 
     /** Reads the JSON documents in a text, which may have the headings of {@code kafka-reassign-partitions} around them. */
     private static final class Text {
-        private PushbackInputStream in;
+        private final PushbackReader in;
         private int lines;
         private int proposalCharsMatched;
         private final boolean headed;
 
         Text(InputStream source) throws IOException {
-            this.in = new PushbackInputStream(source);
+            // There is room to unread the text before the JSON, and the much smaller buffer of the parser.
+            this.in = new PushbackReader(
+                    new InputStreamReader(source, StandardCharsets.UTF_8.newDecoder()), MOST_TEXT + 1);
             this.headed = skipHeading();
         }
 
@@ -84,13 +95,13 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
          * parser.
          */
         private boolean skipHeading() throws IOException {
-            ByteArrayOutputStream passed = new ByteArrayOutputStream();
+            StringBuilder passed = new StringBuilder();
             int next = in.read();
-            while (next != '{' && next >= 0 && passed.size() < MOST_TEXT) {
-                passed.write(next);
+            while (next != '{' && next >= 0 && passed.length() < MOST_TEXT) {
+                passed.append((char) next);
                 next = in.read();
             }
-            String text = passed.toString(StandardCharsets.UTF_8);
+            String text = TextFile.withoutByteOrderMark(passed.toString());
             if (HEADINGS.matcher(text).matches() && next == '{') {
                 lines = (int) text.chars().filter(c -> c == '\n').count();
                 in.unread(next);
@@ -99,16 +110,16 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
             if (next >= 0) {
                 in.unread(next);
             }
-            in = new PushbackInputStream(new SequenceInputStream(new ByteArrayInputStream(passed.toByteArray()), in));
+            in.unread(text.toCharArray());
             return false;
         }
 
         PartitionAssignment readAssignment() throws IOException {
             AssignmentParser parser = new AssignmentParser(in, lines);
             PartitionAssignment assignment = parser.read();
-            ByteArrayOutputStream ahead = new ByteArrayOutputStream();
+            CharArrayWriter ahead = new CharArrayWriter();
             lines = parser.release(ahead);
-            in = new PushbackInputStream(new SequenceInputStream(new ByteArrayInputStream(ahead.toByteArray()), in));
+            in.unread(ahead.toCharArray());
             return assignment;
         }
 

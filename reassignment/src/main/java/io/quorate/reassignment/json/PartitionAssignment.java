@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.json;
 
-import io.quorate.internal.file.TextFile;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
@@ -9,6 +8,7 @@ import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TargetReplicas;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.AbstractList;
 import java.util.Arrays;
@@ -79,7 +79,7 @@ public final class PartitionAssignment {
     }
 
     /**
-     * Reads a file in UTF-8 or UTF-16. See {@link #read(InputStream)}.
+     * Reads a file in UTF-8. See {@link #read(InputStream)}.
      *
      * @param file the file
      * @return the assignment
@@ -87,7 +87,7 @@ public final class PartitionAssignment {
      * @throws ReassignmentJsonException if the input is not valid JSON of this format
      */
     public static PartitionAssignment read(Path file) throws IOException {
-        try (InputStream in = TextFile.openAsUtf8(file)) {
+        try (InputStream in = Files.newInputStream(file)) {
             return read(in);
         }
     }

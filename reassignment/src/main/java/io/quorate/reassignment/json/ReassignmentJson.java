@@ -3,16 +3,13 @@ package io.quorate.reassignment.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import io.quorate.internal.document.JsonInput;
 import io.quorate.internal.document.JsonTree;
-import io.quorate.internal.file.TextFile;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.TargetReplicas;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -86,8 +83,7 @@ public final class ReassignmentJson {
      * @throws IllegalArgumentException if the file is not valid JSON of this format, names no topic, or names a topic twice
      */
     public static Set<String> readTopicsToMove(Path file) throws IOException {
-        try (JsonParser json = JSON.createParser(TextFile.read(file))) {
-            JsonTree document = JsonTree.parse(json);
+        return JsonInput.readFile(file, Map.of(), "{\"version\":1,\"topics\":[{\"topic\":\"NAME\"}]}", document -> {
             if (document.optional("version", JsonTree::number).orElse(1L) != 1) {
                 throw document.get("version").unexpectedValue("1");
             }
@@ -102,18 +98,7 @@ public final class ReassignmentJson {
                 throw new IllegalArgumentException("no topics are listed");
             }
             return Collections.unmodifiableSet(topics);
-        } catch (JsonProcessingException e) {
-            String line =
-                    e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
-            throw notTopicsToMove(file, "invalid JSON" + line, e);
-        } catch (CharConversionException | IllegalArgumentException e) {
-            throw notTopicsToMove(file, String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private static IllegalArgumentException notTopicsToMove(Path file, String problem, Exception cause) {
-        return new IllegalArgumentException(
-                file + ": " + problem + ". Expected {\"version\":1,\"topics\":[{\"topic\":\"NAME\"}]}", cause);
+        });
     }
 
     private static void write(

@@ -13,6 +13,7 @@ import io.quorate.reassignment.plan.TargetReplicas;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -34,6 +35,20 @@ class GeneratedAssignmentsTest {
         assertThat(both.current().targets().getFirst().replicas()).containsExactly(1);
         assertThat(both.proposed().orElseThrow().targets().getFirst().replicas())
                 .containsExactly(2);
+    }
+
+    @Test
+    void aMarkIsDroppedAndOtherEncodingsAreRefused() throws IOException {
+        assertThat(GeneratedAssignments.read(stream("\uFEFF" + GENERATED)).proposed())
+                .isPresent();
+        assertThat(PartitionAssignment.read(stream("\uFEFF" + CURRENT)).size()).isOne();
+        for (String charset : List.of("x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE", "windows-1252")) {
+            byte[] twoDocuments = (CURRENT.replace("/d", "/ä") + PROPOSED).getBytes(Charset.forName(charset));
+            assertThatThrownBy(() -> GeneratedAssignments.read(new ByteArrayInputStream(twoDocuments)))
+                    .isInstanceOf(ReassignmentJsonException.class);
+            assertThatThrownBy(() -> PartitionAssignment.read(new ByteArrayInputStream(twoDocuments)))
+                    .hasMessageContaining("Save the file as UTF-8");
+        }
     }
 
     @Test

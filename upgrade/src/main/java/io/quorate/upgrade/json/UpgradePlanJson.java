@@ -3,10 +3,8 @@ package io.quorate.upgrade.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import io.quorate.internal.document.JsonInput;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.Approval;
@@ -35,7 +33,6 @@ public final class UpgradePlanJson {
 
     private static final JsonFactory JSON = JsonTree.parserFactoryBuilder()
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
-            .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .build();
 
     private UpgradePlanJson() {}
@@ -90,8 +87,8 @@ public final class UpgradePlanJson {
     }
 
     private static UpgradePlan parse(InputStream in, Map<String, String> secrets) throws IOException {
-        try (JsonParser json = JSON.createParser(in)) {
-            JsonTree document = JsonTree.parse(json);
+        try {
+            JsonTree document = JsonInput.read(in, Map.of());
             int format = document.get("format").integer();
             if (format < FORMAT || format > SCOPED) {
                 throw new IllegalArgumentException("unsupported format " + format + ", expected " + FORMAT + " to "
@@ -103,8 +100,6 @@ public final class UpgradePlanJson {
                 throw new IllegalArgumentException(String.join("; ", edits) + ". Change the request, and plan again");
             }
             return plan;
-        } catch (JsonProcessingException e) {
-            throw new UpgradePlanJsonException("invalid JSON: " + e.getOriginalMessage(), e);
         } catch (IllegalArgumentException e) {
             throw new UpgradePlanJsonException(String.valueOf(e.getMessage()), e);
         }

@@ -3,7 +3,6 @@ package io.quorate.upgrade.lifecycle.kubernetes;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.quorate.internal.config.SecretKeys;
-import io.quorate.internal.file.DataFile;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.ArrayList;
@@ -59,7 +58,7 @@ final class KeptSecrets {
     }
 
     static String hide(String file) {
-        Map<String, String> hidden = new TreeMap<>(DataFile.parse(file));
+        Map<String, String> hidden = new TreeMap<>(PropertiesLines.settings(file));
         hidden.entrySet().removeIf(setting -> !SecretKeys.isKnownSecret(setting.getKey(), setting.getValue()));
         hidden.replaceAll((key, value) -> Secrets.HIDDEN);
         return hidden.isEmpty()
@@ -68,9 +67,9 @@ final class KeptSecrets {
     }
 
     static String restore(String kept, String current) {
-        Map<String, String> hidden = new TreeMap<>(DataFile.parse(kept));
+        Map<String, String> hidden = new TreeMap<>(PropertiesLines.settings(kept));
         hidden.values().removeIf(value -> !value.equals(Secrets.HIDDEN));
-        Map<String, String> now = new TreeMap<>(DataFile.parse(current));
+        Map<String, String> now = new TreeMap<>(PropertiesLines.settings(current));
         now.keySet().retainAll(hidden.keySet());
         // A hidden secret that the current file lacks cannot be restored, so its line is removed.
         Set<String> removed = new TreeSet<>(hidden.keySet());

@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.quorate.internal.config.SecretKeys;
-import io.quorate.internal.file.DataFile;
 import io.quorate.problem.Problem;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
@@ -48,7 +47,7 @@ final class PodConfigs {
 
     /** The settings of a node that has a file of its own, as in rendered manifests. */
     Optional<Map<String, String>> readOwnFile(NodeSet set, int nodeId) {
-        return configMap(set, nodeId).map(found -> DataFile.parse(text(found, set, nodeId)));
+        return configMap(set, nodeId).map(found -> PropertiesLines.settings(text(found, set, nodeId)));
     }
 
     /** What the next pod would start with. Without a present pod, the storage is that of a pod from the template. */
