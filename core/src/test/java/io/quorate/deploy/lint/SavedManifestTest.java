@@ -106,6 +106,13 @@ class SavedManifestTest {
         assertThat(lint("kafka.yaml", manifests, UTF_8).describe()).contains("kafka.yaml:6: WARNING K34");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"BROKER", "broker.", "broker;controller"})
+    void aRoleThatKafkaDoesNotKnowIsAnError(String roles) {
+        assertThat(EditedFile.properties("process.roles=" + roles, "node.id=1").verdicts())
+                .contains("ERROR K34");
+    }
+
     @Test
     void extensionsMayBeInUpperCase() {
         assertThat(lint("server.PROPERTIES", BROKER, UTF_8).nodes()).hasSize(1);
