@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import static io.quorate.internal.file.Misreading.AS_ISO_8859_1;
+import static io.quorate.internal.file.Misreading.AS_UTF_8;
+import static io.quorate.internal.file.Misreading.BYTE_ORDER_MARK;
+
+import io.quorate.internal.file.Misreading;
 import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.settings.ApplicationSettings;
 import io.quorate.internal.settings.SavedProperties;
@@ -16,46 +21,35 @@ final class EncodingFindings {
     private EncodingFindings() {}
 
     static List<AuditFinding> of(ApplicationSettings settings, FileClients clients) {
+        boolean isOfQuarkus = clients instanceof QuarkusClients;
         List<AuditFinding> findings = new ArrayList<>();
         for (SavedProperties saved : settings.savedProperties()) {
             for (PropertiesEntry entry : saved.entries()) {
-                String place = "line " + entry.line() + " of " + saved.file();
                 if (entry.isBehindByteOrderMark()) {
                     // Spring Boot ignores the mark when it binds the key.
-                    findings.add(finding(
-                            clients instanceof SpringClients && entry.isSetting() ? Severity.WARNING : Severity.ERROR,
-                            place,
-                            "a byte order mark becomes part of the key, so the line is not read as it was typed",
-                            PropertiesEntry.SAVE_WITHOUT_MARK));
-                } else if (clients instanceof QuarkusClients) {
-                    if (entry.inUtf8().text().contains("\uFFFD")) {
-                        findings.add(finding(
-                                Severity.WARNING,
-                                place,
-                                "Quarkus reads the file as UTF-8, and loses characters of this setting",
-                                PropertiesEntry.SAVE_WITHOUT_MARK));
-                    }
-                } else if (entry.wasSavedInAnotherEncoding()) {
-                    findings.add(finding(
-                            Severity.WARNING,
-                            place,
-                            "the file is read as ISO-8859-1, so this setting gets other characters than were typed",
-                            PropertiesEntry.WRITE_ESCAPES));
+                    boolean isBound = clients instanceof SpringClients && entry.isSetting();
+                    findings.add(finding(isBound ? Severity.WARNING : Severity.ERROR, saved, entry, BYTE_ORDER_MARK));
+                } else if (isOfQuarkus ? entry.inUtf8().text().contains("\uFFFD") : entry.wasSavedInAnotherEncoding()) {
+                    findings.add(finding(Severity.WARNING, saved, entry, isOfQuarkus ? AS_UTF_8 : AS_ISO_8859_1));
                 }
             }
         }
         return findings;
     }
 
-    /** Returns a sentence for the refusal of a file, which may have lost the very key that shows its client; empty if there is no mark. */
+    /** Returns a clause for the refusal of a file, which may have lost the very key that shows its client; empty if there is no mark. */
     static String describeByteOrderMark(ApplicationSettings settings) {
-        boolean isMarked = settings.savedProperties().stream()
+        return settings.savedProperties().stream()
                 .flatMap(saved -> saved.entries().stream())
-                .anyMatch(PropertiesEntry::isBehindByteOrderMark);
-        return isMarked ? ". A byte order mark is part of its first key. " + PropertiesEntry.SAVE_WITHOUT_MARK : "";
+                .filter(PropertiesEntry::isBehindByteOrderMark)
+                .findFirst()
+                .map(entry -> "; " + BYTE_ORDER_MARK.describe(entry.line()))
+                .orElse("");
     }
 
-    private static AuditFinding finding(Severity severity, String place, String reason, String remedy) {
-        return new AuditFinding("F04", severity, "", place, reason, remedy);
+    private static AuditFinding finding(
+            Severity severity, SavedProperties saved, PropertiesEntry entry, Misreading how) {
+        String place = "line " + entry.line() + " of " + saved.file();
+        return new AuditFinding("F04", severity, "", place, how.reason(), how.remedy());
     }
 }

@@ -151,9 +151,7 @@ public final class ManifestLint {
             try {
                 String name = file.name();
                 String text = TextFile.withoutByteOrderMark(file.content());
-                TextFile.sizeProblem(text).ifPresent(why -> {
-                    throw new UnreadableFile(1, why);
-                });
+                UnreadableFile.ifRefused(1, () -> TextFile.requireWithinLimits(text));
                 Function<Integer, Place> places = line -> new Place(name, line);
                 switch (ManifestFormat.of(name)) {
                     case YAML -> {
@@ -173,12 +171,8 @@ public final class ManifestLint {
                 found.reportNotRead(new Place(file.name(), e.line()), e.reason());
             }
         }
-        return check(new ManifestReader(found, texts, documents), found);
-    }
-
-    private static LintReport check(ManifestReader reader, Manifests found) {
         try {
-            reader.read();
+            new ManifestReader(found, texts, documents).read();
         } catch (ExpansionLimit.TooLarge e) {
             found.reportNotRead(e.place(), String.valueOf(e.getMessage()));
             return new LintReport(List.of(), List.copyOf(found.notRead), List.of(), List.of());

@@ -4,6 +4,7 @@ package io.quorate.deploy.lint;
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.deploy.lint.LintFinding.Severity;
 import io.quorate.internal.file.EnvFile;
+import io.quorate.internal.file.Misreading;
 import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.TextFile;
 import java.util.ArrayList;
@@ -48,23 +49,14 @@ final class SettingsFileParser {
                 continue;
             }
             Place place = places.apply(entry.line());
-            Map<String, String> parsed = parseEntry(entry);
+            Map<String, String> parsed =
+                    UnreadableFile.ifRefused(entry.line(), () -> PropertiesEntry.parse(List.of(entry)));
             if (entry.isBehindByteOrderMark()) {
-                misread.add(new LintFinding(
-                        LintRule.K34,
-                        Severity.ERROR,
-                        place,
-                        "a byte order mark becomes part of the key, so Kafka loses this setting",
-                        PropertiesEntry.SAVE_WITHOUT_MARK));
+                misread.add(finding(Severity.ERROR, place, Misreading.BYTE_ORDER_MARK));
                 continue;
             }
             if (isMisread.test(entry)) {
-                misread.add(new LintFinding(
-                        LintRule.K34,
-                        Severity.WARNING,
-                        place,
-                        "Kafka reads the file as ISO-8859-1, so in any other encoding this setting gets other characters than were typed",
-                        PropertiesEntry.WRITE_ESCAPES));
+                misread.add(finding(Severity.WARNING, place, Misreading.AS_ISO_8859_1));
             }
             parsed.forEach((key, value) -> settings.add(LintedSetting.of(key, value.stripTrailing(), place)));
         }
@@ -72,6 +64,10 @@ final class SettingsFileParser {
             found.readerFindings.addAll(misread);
         }
         return settings;
+    }
+
+    private static LintFinding finding(Severity severity, Place place, Misreading how) {
+        return new LintFinding(LintRule.K34, severity, place, how.reason(), how.remedy());
     }
 
     /** Parses a value of a ConfigMap. It may be a script or another program's file, so it is skipped unless it mentions a broker key. */
@@ -84,10 +80,9 @@ final class SettingsFileParser {
         Function<Integer, Place> places =
                 line -> new Place(value.place().file(), value.place().line() + line);
         try {
-            TextFile.sizeProblem(text).ifPresent(why -> {
-                throw new UnreadableFile(0, why);
-            });
-            return read(PropertiesEntry.asMounted(text), PropertiesEntry::wasSavedInAnotherEncoding, places, found);
+            String mounted =
+                    PropertiesEntry.asMounted(UnreadableFile.ifRefused(0, () -> TextFile.requireWithinLimits(text)));
+            return read(mounted, PropertiesEntry::wasSavedInAnotherEncoding, places, found);
         } catch (UnreadableFile e) {
             found.reportNotRead(places.apply(e.line()), e.reason());
             return List.of();
@@ -98,22 +93,10 @@ final class SettingsFileParser {
         return TYPICAL_BROKER_KEYS.stream().anyMatch(text::contains);
     }
 
-    private static Map<String, String> parseEntry(PropertiesEntry entry) {
-        try {
-            return PropertiesEntry.parse(List.of(entry));
-        } catch (IllegalArgumentException e) {
-            throw new UnreadableFile(entry.line(), String.valueOf(e.getMessage()));
-        }
-    }
-
     static List<LintedSetting> readEnvFile(String text, Function<Integer, Place> places) {
-        List<LintedSetting> settings = new ArrayList<>();
-        try {
-            EnvFile.parse(text, (line, name, value) -> settings.add(LintedSetting.of(name, value, places.apply(line))));
-        } catch (IllegalArgumentException e) {
-            throw new UnreadableFile(1, String.valueOf(e.getMessage()));
-        }
-        return settings;
+        return UnreadableFile.ifRefused(1, () -> EnvFile.parse(text)).stream()
+                .map(variable -> LintedSetting.of(variable.name(), variable.value(), places.apply(variable.line())))
+                .toList();
     }
 
     /** Whether the settings contain a key that is typical of {@code server.properties}. */

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.file;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a file of environment variables for the lint and the audit, in the form that Docker Compose and shells accept:
@@ -20,18 +23,16 @@ public final class EnvFile {
 
     private EnvFile() {}
 
-    /** Receives the variables of a file in their order. */
-    @FunctionalInterface
-    public interface Receiver {
-        void accept(int line, String name, String value);
-    }
+    /** A variable, and the line in which it begins. */
+    public record Variable(int line, String name, String value) {}
 
     /**
      * Parses a text. A name without {@code =} is left out, because Docker takes its value from the shell.
      *
      * @throws IllegalArgumentException if a line has another form
      */
-    public static void parse(String content, Receiver receiver) {
+    public static List<Variable> parse(String content) {
+        List<Variable> variables = new ArrayList<>();
         String text = content.lines().collect(Collectors.joining("\n", "", "\n"));
         Matcher entry = ENTRY.matcher(text);
         for (int line = 1, start = 0; start < text.length(); start = entry.end()) {
@@ -39,19 +40,22 @@ public final class EnvFile {
                 throw new IllegalArgumentException("line " + line + " is not of the form NAME=value"
                         + (text.indexOf(0) < 0 ? "" : ", and " + TextFile.NOT_UTF_8));
             }
-            String name = entry.group("name");
-            if (entry.group("double") != null) {
-                receiver.accept(
-                        line, name, ESCAPE.matcher(entry.group("double")).replaceAll("$1"));
-            } else if (entry.group("single") != null) {
-                receiver.accept(line, name, entry.group("single"));
-            } else if (entry.group("plain") != null) {
-                receiver.accept(
-                        line,
-                        name,
-                        TRAILING_COMMENT.matcher(entry.group("plain").strip()).replaceFirst(""));
+            String value = valueOf(entry);
+            if (value != null) {
+                variables.add(new Variable(line, entry.group("name"), value));
             }
             line += (int) entry.group().lines().count();
         }
+        return variables;
+    }
+
+    private static @Nullable String valueOf(Matcher entry) {
+        if (entry.group("double") != null) {
+            return ESCAPE.matcher(entry.group("double")).replaceAll("$1");
+        }
+        String plain = entry.group("plain");
+        return plain == null
+                ? entry.group("single")
+                : TRAILING_COMMENT.matcher(plain.strip()).replaceFirst("");
     }
 }

@@ -21,12 +21,6 @@ import java.util.stream.Collectors;
  * @param text as it is written, with {@code \n} between its lines
  */
 public record PropertiesEntry(int line, String text) {
-    /** The remedy for a file with a byte order mark, or in UTF-16. */
-    public static final String SAVE_WITHOUT_MARK = "Save the file as UTF-8 without a byte order mark";
-
-    /** The remedy for characters that Kafka and Spring Boot misread. */
-    public static final String WRITE_ESCAPES = "Write each character outside ASCII as an escape, such as \\u00fc";
-
     /** The mark of UTF-8, decoded as UTF-8 or as ISO-8859-1. */
     private static final String MARK = "(?:\uFEFF|\u00EF\u00BB\u00BF)";
 
@@ -77,7 +71,7 @@ public record PropertiesEntry(int line, String text) {
         String text = entries.stream().map(PropertiesEntry::text).collect(Collectors.joining("\n", "", "\n"));
         if (text.indexOf(0) >= 0) {
             throw new IllegalArgumentException(
-                    "it has the zero bytes of UTF-16, in which Java finds no setting. " + SAVE_WITHOUT_MARK);
+                    "it has the zero bytes of UTF-16, in which Java finds no setting. " + Misreading.SAVE);
         }
         try {
             return DataFile.parse(text);
@@ -93,16 +87,12 @@ public record PropertiesEntry(int line, String text) {
      * @throws IllegalArgumentException if they would lose a setting, which may be the one that turns on encryption
      */
     public static Map<String, String> readCommandConfig(Path file) throws IOException {
-        String text = decode(TextFile.readBytes(file));
-        TextFile.sizeProblem(text).ifPresent(why -> {
-            throw new IllegalArgumentException(why);
-        });
+        String text = TextFile.requireWithinLimits(decode(TextFile.readBytes(file)));
         List<PropertiesEntry> settings =
                 split(text).stream().filter(PropertiesEntry::isSetting).toList();
         for (PropertiesEntry setting : settings) {
             if (setting.isBehindByteOrderMark()) {
-                throw new IllegalArgumentException("Kafka loses the setting in line " + setting.line()
-                        + ", because a byte order mark becomes part of its key. " + SAVE_WITHOUT_MARK);
+                throw new IllegalArgumentException(Misreading.BYTE_ORDER_MARK.describe(setting.line()));
             }
         }
         return parse(settings);

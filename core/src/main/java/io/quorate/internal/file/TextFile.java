@@ -13,10 +13,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
- * Reads the files that users supply, within the limits of {@code docs/limits.md}. No encoding is guessed, because the program that owns a
+ * Reads the files that users supply, within the limits of {@code docs/input-limits.md}. No encoding is guessed, because the program that owns a
  * file does not guess either. YAML is decoded by {@code YamlLoader}, JSON by {@code JsonInput}, properties by {@link PropertiesEntry}, and
  * any other text here.
  */
@@ -30,12 +29,15 @@ public final class TextFile {
 
     private TextFile() {}
 
-    /** Returns which limit on characters or lines the text of a settings file or a manifest exceeds; empty if none. */
-    public static Optional<String> sizeProblem(String text) {
+    /** Returns the text of a settings file or a manifest, or throws an {@code IllegalArgumentException} that names the limit it exceeds. */
+    public static String requireWithinLimits(String text) {
         if (text.length() > MAX_CHARACTERS) {
-            return Optional.of("it has more than " + MAX_CHARACTERS + " characters");
+            throw new IllegalArgumentException("it has more than " + MAX_CHARACTERS + " characters");
         }
-        return text.lines().skip(MAX_LINES).findAny().map(_ -> "it has more than " + MAX_LINES + " lines");
+        if (text.lines().count() > MAX_LINES) {
+            throw new IllegalArgumentException("it has more than " + MAX_LINES + " lines");
+        }
+        return text;
     }
 
     /** Reads a whole file. The limit is enforced while reading, because a pipe or a device has no size that could be checked first. */

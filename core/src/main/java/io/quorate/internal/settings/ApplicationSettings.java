@@ -3,7 +3,6 @@ package io.quorate.internal.settings;
 
 import io.quorate.internal.file.TextFile;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -92,13 +91,9 @@ public final class ApplicationSettings {
      * @throws IllegalArgumentException if it is not in UTF-8, or a line has another form
      */
     public static Map<String, String> readVariables(Path file) throws IOException {
-        try {
-            return SettingsFormat.variables(TextFile.readBytes(file));
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("Could not read " + file + ": " + TextFile.NOT_UTF_8, e);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
-        }
+        return SettingsFormat.documents(file, _ -> SettingsFormat.VARIABLES)
+                .getFirst()
+                .asWritten();
     }
 
     /**
@@ -110,7 +105,7 @@ public final class ApplicationSettings {
      */
     public static ApplicationSettings parseProperties(String text) {
         List<Document> documents =
-                SettingsFormat.properties(SettingsFormat.requireWithinLimits(text), _ -> SavedProperties.NONE);
+                SettingsFormat.properties(TextFile.requireWithinLimits(text), _ -> SavedProperties.NONE);
         return ofOneFile("the file", documents, Map.of());
     }
 

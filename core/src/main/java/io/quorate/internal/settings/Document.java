@@ -21,20 +21,11 @@ final class Document {
     private final SavedProperties saved;
 
     Document(Map<String, String> entries) {
-        this(entries, SavedProperties.NONE);
+        this(entries, Set.of(), null, SavedProperties.NONE);
     }
 
-    Document(Map<String, String> entries, SavedProperties saved) {
-        this(entries, Set.of(), null, saved);
-    }
-
-    /** Creates a document of YAML, with the names whose values are floats, and the first key that a mapping repeats. */
-    Document(Map<String, String> entries, Set<String> floats, @Nullable String repeatedKey) {
-        this(entries, floats, repeatedKey, SavedProperties.NONE);
-    }
-
-    private Document(
-            Map<String, String> entries, Set<String> floats, @Nullable String repeatedKey, SavedProperties saved) {
+    /** Only YAML has {@code floats}, the names whose values are floats, and {@code repeatedKey}, the first key that a mapping repeats. */
+    Document(Map<String, String> entries, Set<String> floats, @Nullable String repeatedKey, SavedProperties saved) {
         this.entries = entries;
         this.repeatedKey = repeatedKey;
         this.saved = saved;
@@ -55,7 +46,9 @@ final class Document {
     Document withPropertiesInUtf8() {
         List<PropertiesEntry> inUtf8 =
                 saved.entries().stream().map(PropertiesEntry::inUtf8).toList();
-        return inUtf8.equals(saved.entries()) ? this : new Document(PropertiesEntry.parse(inUtf8), saved);
+        return inUtf8.equals(saved.entries())
+                ? this
+                : new Document(PropertiesEntry.parse(inUtf8), Set.of(), null, saved);
     }
 
     Map<String, String> asWritten() {

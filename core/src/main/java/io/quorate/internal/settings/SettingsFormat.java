@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
+import static io.quorate.internal.file.TextFile.requireWithinLimits;
+
 import io.quorate.internal.document.JsonInput;
 import io.quorate.internal.file.EnvFile;
 import io.quorate.internal.file.PropertiesEntry;
@@ -11,13 +13,14 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The file formats from which settings can be read. */
@@ -72,15 +75,19 @@ public enum SettingsFormat {
     }
 
     static List<Document> documents(Path file) throws IOException {
+        return documents(file, SettingsFormat::of);
+    }
+
+    static List<Document> documents(Path file, Function<Path, SettingsFormat> toFormat) throws IOException {
         try {
-            SettingsFormat format = of(file);
+            SettingsFormat format = toFormat.apply(file);
             byte[] bytes = TextFile.readBytes(file);
             return switch (format) {
                 case YAML -> {
                     OptionalJar.SNAKEYAML_ENGINE.require("it is YAML");
                     yield YamlSettings.read(requireWithinLimits(YamlLoader.decode(bytes)));
                 }
-                case VARIABLES -> document(variables(bytes));
+                case VARIABLES -> document(variables(requireWithinLimits(TextFile.decode(bytes))));
                 case PROPERTIES, JSON -> {
                     String text = requireWithinLimits(PropertiesEntry.decode(bytes));
                     String name = String.valueOf(file.getFileName());
@@ -100,30 +107,24 @@ public enum SettingsFormat {
         List<List<PropertiesEntry>> documents = PropertiesDocuments.split(text);
         SettingsLimits.requireDocumentsWithinLimit(documents.size());
         SettingsLimits limits = new SettingsLimits();
-        List<Map<String, String>> settings =
-                documents.stream().map(PropertiesDocuments::parse).toList();
-        settings.forEach(document -> document.keySet().forEach(limits::count));
-        return IntStream.range(0, documents.size())
-                .mapToObj(i -> new Document(settings.get(i), toSaved.apply(documents.get(i))))
-                .toList();
+        List<Document> parsed = new ArrayList<>();
+        for (List<PropertiesEntry> entries : documents) {
+            Map<String, String> settings = PropertiesDocuments.parse(entries);
+            settings.keySet().forEach(limits::count);
+            parsed.add(new Document(settings, Set.of(), null, toSaved.apply(entries)));
+        }
+        return parsed;
     }
 
-    static Map<String, String> variables(byte[] file) throws CharacterCodingException {
+    private static Map<String, String> variables(String text) {
         Map<String, String> variables = new LinkedHashMap<>();
-        EnvFile.parse(requireWithinLimits(TextFile.decode(file)), (_, name, value) -> variables.put(name, value));
+        EnvFile.parse(text).forEach(variable -> variables.put(variable.name(), variable.value()));
         return variables;
     }
 
     private static List<Document> document(Map<String, String> settings) {
         settings.keySet().forEach(new SettingsLimits()::count);
         return List.of(new Document(settings));
-    }
-
-    static String requireWithinLimits(String text) {
-        TextFile.sizeProblem(text).ifPresent(why -> {
-            throw new IllegalArgumentException(why);
-        });
-        return text;
     }
 
     private static Map<String, String> json(byte[] file) throws IOException {

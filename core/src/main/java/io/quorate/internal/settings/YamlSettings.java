@@ -33,7 +33,7 @@ final class YamlSettings {
             for (YamlNode root : roots) {
                 YamlSettings reader = new YamlSettings(limits);
                 reader.add("", root, false);
-                documents.add(new Document(reader.entries, reader.floats, reader.repeatedKey));
+                documents.add(new Document(reader.entries, reader.floats, reader.repeatedKey, SavedProperties.NONE));
             }
         } catch (YamlException e) {
             throw new IllegalArgumentException("line " + e.line() + ": " + e.reason(), e);

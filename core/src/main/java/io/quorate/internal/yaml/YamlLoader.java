@@ -33,7 +33,7 @@ public final class YamlLoader {
     /** Decodes a file as YAML parsers do: as UTF-8, unless a byte order mark names UTF-16 or UTF-32. The mark is dropped. */
     public static String decode(byte[] file) throws CharacterCodingException {
         try (Reader text = new YamlUnicodeReader(new ByteArrayInputStream(file))) {
-            // A buffer that grows would need more heap than docs/limits.md allows.
+            // A buffer that grows would need more heap than docs/input-limits.md allows.
             StringWriter all = new StringWriter(file.length);
             text.transferTo(all);
             return all.toString();
