@@ -29,6 +29,8 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 public final class ClientContext {
     /** The age up to which a diagnosis is reused to explain further failures. */
     public static final Duration DIAGNOSIS_MAX_AGE = Duration.ofSeconds(10);
+
+    private static final Duration ANY_AGE = Duration.ofNanos(Long.MAX_VALUE);
     /** How long a call that has failed waits for a diagnosis: enough for one silent address. */
     public static final Duration DIAGNOSIS_WAIT = Duration.ofSeconds(5);
 
@@ -137,7 +139,12 @@ public final class ClientContext {
         if (!reachedNoBroker || DiagnosisMark.find(error).isPresent()) {
             return error;
         }
-        Diagnoser.Fault fault = diagnoser.diagnose(DIAGNOSIS_MAX_AGE, wait).orElse(null);
+        // A client that is still connected loses its sessions one by one. A new diagnosis for each would log in at
+        // every bootstrap server.
+        boolean isKnownRejection = error instanceof SaslAuthenticationException && loginBackoff.isRunning();
+        Diagnoser.Fault fault = diagnoser
+                .diagnose(isKnownRejection ? ANY_AGE : DIAGNOSIS_MAX_AGE, wait)
+                .orElse(null);
         if (fault == null) {
             return error;
         }

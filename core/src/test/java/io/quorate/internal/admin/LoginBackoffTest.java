@@ -3,12 +3,15 @@ package io.quorate.internal.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.Gap;
 import io.quorate.time.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class LoginBackoffTest {
@@ -89,5 +92,26 @@ class LoginBackoffTest {
                     return brokersReject;
                 })
                 .isEmpty();
+    }
+
+    @Test
+    void aRejectedLoginDuringTheBackoffNeedsNoNewDiagnosisButATimeoutDoes() {
+        List<Duration> acceptedAges = new ArrayList<>();
+        ClientContext context = new ClientContext((maxAge, _) -> {
+            acceptedAges.add(maxAge);
+            return Optional.of(new Diagnoser.Fault(
+                    new Gap.Diagnosis("The password is rejected.", "Correct it."),
+                    true,
+                    SaslAuthenticationException::new));
+        });
+        context.loginBackoff.recordWorkingCredentials("password");
+
+        assertThat(context.explain(new SaslAuthenticationException("first session")))
+                .hasMessageContaining("Correct it.");
+        assertThat(context.explain(new SaslAuthenticationException("last session")))
+                .hasMessageContaining("Correct it.");
+        assertThat(context.explain(new TimeoutException("no answer"))).isInstanceOf(TimeoutException.class);
+
+        assertThat(acceptedAges).map(age -> age.toMinutes() > 5).containsExactly(false, true, false);
     }
 }
