@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -231,12 +232,12 @@ public final class ClaimLog implements AutoCloseable {
         return found.isPresent();
     }
 
-    /** Returns the keys of the expired records among those read so far, which dead holders and broken claims have left behind. */
-    synchronized List<String> keysExpiredAt(Instant at) {
+    /** Returns the claims of the expired records among those read so far, which dead holders and broken claims have left behind. */
+    synchronized Map<String, Claim> claimsByKeyExpiredAt(Instant at) {
         return recordsByKey.entrySet().stream()
                 .filter(entry -> !entry.getValue().claim().expires().isAfter(at))
-                .map(Map.Entry::getKey)
-                .toList();
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().claim()));
     }
 
     String claimKey(String id) {

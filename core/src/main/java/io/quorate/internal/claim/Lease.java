@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -52,7 +53,6 @@ public final class Lease implements AutoCloseable {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(250);
 
     private final ClaimLog log;
-    private final Claim claim;
     private final Duration expiry;
     private final Duration term;
     private final Predicate<Claim> isRival;
@@ -61,13 +61,14 @@ public final class Lease implements AutoCloseable {
     private final AtomicLong countedLapses = new AtomicLong();
 
     private final Thread renewalThread = new Thread(this::renewUntilEnded, "quorate-claim");
+    private volatile Claim claim;
     private volatile Producer<String, String> producer;
     private volatile ClaimLog.@Nullable Position lastConfirmedPosition;
     private volatile long token = ClaimRecord.NO_TOKEN_YET;
     private volatile Moment termStart = Moment.now();
     private volatile boolean renewsAfterLoss;
     private volatile boolean broken;
-    private volatile boolean followsExpiredClaim;
+    private volatile List<Claim> expiredPredecessors = List.of();
     /** Why the claim was lost, other than by being broken or closed. Once set, it is never cleared. */
     private volatile @Nullable Loss lossReason;
 
@@ -115,9 +116,9 @@ public final class Lease implements AutoCloseable {
             ClaimLog.Position written = lease.appendClaim();
             rivals = lease.readBackAndStartTerm(written, lease.termStart);
             // Clean up the records that dead holders and broken claims have left.
-            List<String> expired = log.keysExpiredAt(Instant.ofEpochMilli(written.timestamp()));
-            lease.followsExpiredClaim = !expired.isEmpty();
-            expired.forEach(lease::tryWriteTombstone);
+            Map<String, Claim> expired = log.claimsByKeyExpiredAt(Instant.ofEpochMilli(written.timestamp()));
+            lease.expiredPredecessors = List.copyOf(expired.values());
+            expired.keySet().forEach(lease::tryWriteTombstone);
             // No rival is ahead, but the claim is already lost, as when the read took longer than the term.
             if (rivals.isEmpty() && lease.checkForLoss().isPresent()) {
                 throw new TimeoutException("the claim ended before it could be granted");
@@ -177,9 +178,18 @@ public final class Lease implements AutoCloseable {
         return broken;
     }
 
-    /** Whether the log had a claim that expired without being released. Its holder may only be paused or cut off. */
-    public boolean followsExpiredClaim() {
-        return followsExpiredClaim;
+    /** Returns the claims in the log that had expired without being released. Their holders may only be paused or cut off. */
+    public List<Claim> expiredPredecessors() {
+        return expiredPredecessors;
+    }
+
+    /**
+     * Adds a role to the claim, and writes it at once. It is for a log in which every claim is a rival, so that a role only informs the next
+     * holder. A renewal that is under way may still write the claim without it.
+     */
+    public void announceRole(String role) {
+        claim = claim.forRole(role);
+        var _ = appendClaim();
     }
 
     /** Whether somebody else could take the claim at this moment. Unlike a loss, this ends with the next renewal. */

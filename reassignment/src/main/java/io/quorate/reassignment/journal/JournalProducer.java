@@ -4,6 +4,7 @@ package io.quorate.reassignment.journal;
 import io.quorate.internal.admin.AdminErrors;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -15,12 +16,15 @@ import org.slf4j.LoggerFactory;
  * The transactional producer of a {@link TopicSession}. It chooses the {@code transactional.id}, and fences the earlier owner.
  *
  * <p>An owner may use one id for all journals of a cluster, the <em>shared id</em>. The default topic keeps it. Any other topic has an
- * id of its own, and a header marks the records that are written with it. That tells the next owner which id to fence: fencing the shared
- * id without need would end a run in the default topic.
+ * id of its own, and a header marks the records that are written with it, as a role marks the lease of its owner. That tells the next owner
+ * which id to fence: fencing the shared id without need would end a run in the default topic.
  */
 final class JournalProducer {
     /** Only its presence counts. */
     static final String OWN_ID_HEADER = "quorate.transactional-id-of-topic";
+
+    /** A stored format. A lease without this role may be that of an owner with the shared id. */
+    private static final String OWN_ID_ROLE = "owner with the transactional id of its topic";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(JournalProducer.class);
 
@@ -55,11 +59,16 @@ final class JournalProducer {
     /** Fences the earlier owner, ends its open transaction, and returns the cluster's records as it has left them. */
     SequencedMap<JournalKey, JournalTopic.Entry> takeOver(JournalOwner owner) {
         initTransactions();
+        if (id == Id.OF_TOPIC) {
+            owner.lease().announceRole(OWN_ID_ROLE);
+        }
         var records = readToEnd(owner);
         Id earlier;
         if (records.isEmpty()) {
-            // An owner that has not released its lease may be about to write its first record, with either id.
-            earlier = owner.lease().followsExpiredClaim() ? Id.SHARED : id;
+            // An owner that has not released its lease may be about to write its first record.
+            boolean mayUseSharedId = owner.lease().expiredPredecessors().stream()
+                    .anyMatch(claim -> !claim.role().equals(Optional.of(OWN_ID_ROLE)));
+            earlier = mayUseSharedId ? Id.SHARED : id;
         } else {
             earlier = records.lastEntry().getValue().writer();
         }

@@ -36,8 +36,9 @@ import org.slf4j.LoggerFactory;
  * <p>The {@code transactional.id} is {@code quorate-reassignment-} followed by the id of the cluster whose partitions are reassigned. For
  * any topic but the default one, a slash and the topic's name follow, so journals in different topics do not fence each other. A journal
  * still uses the shorter id, and so fences a run in the default topic, if its principal may use only that id, or to fence an
- * earlier owner that may have used it: one that has written the last record with it, or has lost its lease while the journal was empty.
- * A tool that knows only the shared id cannot fence the longer one, so update all tools that share a topic together.
+ * earlier owner that may have used it: one that has written the last record with it or, in an empty journal, one whose expired lease
+ * does not say that it had the longer id. A tool that knows only the shared id cannot fence the longer one, so update all tools that
+ * share a topic together.
  *
  * <p>If the topic does not exist, the journal creates it with one partition and three replicas. If the cluster has fewer than three
  * brokers, the topic gets one replica per broker. The topic's {@code min.insync.replicas} is one less than its replication factor, but at

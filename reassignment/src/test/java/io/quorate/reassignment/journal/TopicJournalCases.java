@@ -9,13 +9,19 @@ import io.quorate.error.JournalInUseException;
 import io.quorate.internal.claim.ClaimLog;
 import io.quorate.testkit.cluster.TestCluster;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
@@ -116,6 +122,56 @@ public abstract class TopicJournalCases {
                         .hasStackTraceContaining("epoch");
                 session.append(Records.begun(3));
             }
+        }
+    }
+
+    @Test
+    void anOwnerThatLostItsLeaseInAnEmptyJournalIsFencedByItsOwnIdOnly() throws Exception {
+        try (JournalSession inDefault = journal().open("empty", "plan");
+                JournalSession first = journalIn(OTHER_TOPIC).open("empty", "plan")) {
+            leaveExpiredCopyOfLease("empty", UnaryOperator.identity());
+
+            journalIn(OTHER_TOPIC).open("empty", "plan").close();
+
+            assertThatThrownBy(() -> first.append(Records.begun(1))).isInstanceOf(JournalInUseException.class);
+            inDefault.append(Records.begun(2));
+        }
+    }
+
+    @Test
+    void anEarlierReleaseThatLostItsLeaseInAnEmptyJournalIsFenced() throws Exception {
+        try (JournalSession withSharedId = journal().open("empty-released", "plan");
+                JournalSession _ = journalIn(OTHER_TOPIC).open("empty-released", "plan")) {
+            leaveExpiredCopyOfLease("empty-released", json -> json.replaceFirst("\"role\": ?\"[^\"]*\",", ""));
+
+            journalIn(OTHER_TOPIC).open("empty-released", "plan").close();
+
+            assertThatThrownBy(() -> withSharedId.append(Records.begun(1))).isInstanceOf(JournalInUseException.class);
+        }
+    }
+
+    /** Ends the lease in the other topic, and leaves its last record under another key, expired, as that of a paused owner would be. */
+    private void leaveExpiredCopyOfLease(String clusterId, UnaryOperator<String> edit) throws Exception {
+        TopicPartition partition = new TopicPartition(OTHER_TOPIC, 0);
+        String prefix = "claim:" + clusterId + "/";
+        List<String> leases = new ArrayList<>();
+        Map<String, Object> config = cluster().clientConfig();
+        try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+                var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            consumer.assign(List.of(partition));
+            consumer.seekToBeginning(List.of(partition));
+            long end = Collections.max(consumer.endOffsets(List.of(partition)).values());
+            while (consumer.position(partition) < end) {
+                consumer.poll(Duration.ofSeconds(1)).forEach(record -> {
+                    if (record.key().startsWith(prefix) && record.value() != null) {
+                        leases.add(record.value());
+                    }
+                });
+            }
+            endLease(cluster(), OTHER_TOPIC, clusterId);
+            String expired = edit.apply(leases.getLast()).replaceFirst("\"expiryMs\": ?\\d+", "\"expiryMs\":0");
+            producer.send(new ProducerRecord<>(OTHER_TOPIC, 0, prefix + "paused/0", expired))
+                    .get();
         }
     }
 
