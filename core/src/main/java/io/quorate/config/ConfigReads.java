@@ -95,11 +95,37 @@ final class ConfigReads {
             requireRunning(resource, state);
         }
         Config config = readConfig(resource);
-        List<String> notes = new ArrayList<>();
-        List<Problem> unread = new ArrayList<>();
-        Map<Integer, BrokerValues> brokers = new TreeMap<>();
-        Set<Integer> unreachable = new TreeSet<>();
+        PlanRead read = new PlanRead();
         if (resource.equals(Resources.CLUSTER)) {
+            read.readAllBrokers(state, config);
+        } else if (Resources.isBrokers(resource)) {
+            read.brokers.put(Integer.valueOf(resource.name()), BrokerValues.of(config));
+        } else if (Resources.isTopic(resource)) {
+            state = read.readBrokersOfTopic(state, change, config);
+        } else if (Resources.isGroup(resource) && isUnlisted(resource.name())) {
+            read.notes.add("group " + resource.name() + " does not exist, or may not be described; check its name");
+        }
+        if (reachesTopics) {
+            read.noteUnreadTopics(state);
+        }
+        return new ObservedConfigs(
+                resource,
+                config,
+                state,
+                read.brokers,
+                read.notes,
+                read.unreachable,
+                read.unread.stream().distinct().toList());
+    }
+
+    /** Collects what a plan needs beside the configs of its resource. The fields become those of {@link ObservedConfigs}. */
+    private final class PlanRead {
+        final List<String> notes = new ArrayList<>();
+        final List<Problem> unread = new ArrayList<>();
+        final Map<Integer, BrokerValues> brokers = new TreeMap<>();
+        final Set<Integer> unreachable = new TreeSet<>();
+
+        void readAllBrokers(ClusterState state, Config clusterDefaults) {
             List<Gap> gaps = readBrokers(state.onlineBrokers(), brokers);
             if (brokers.isEmpty()) {
                 throw new ClusterReadException(
@@ -116,7 +142,7 @@ final class ConfigReads {
             }
             unread.addAll(gaps);
             for (Broker broker : state.brokers().orElse(List.of())) {
-                if (brokers.putIfAbsent(broker.nodeId(), BrokerValues.unread(config)) == null) {
+                if (brokers.putIfAbsent(broker.nodeId(), BrokerValues.unread(clusterDefaults)) == null) {
                     notes.add("broker " + broker.nodeId() + (broker.isOnline() ? " did not respond" : " is down")
                             + ": it will get the change later, unless it has its own value");
                     if (!broker.isOnline()) {
@@ -124,11 +150,12 @@ final class ConfigReads {
                     }
                 }
             }
-        } else if (Resources.isBrokers(resource)) {
-            brokers.put(Integer.valueOf(resource.name()), BrokerValues.of(config));
-        } else if (Resources.isTopic(resource)) {
+        }
+
+        /** Returns the state, with the described defaults of the brokers that responded but did not show their configs. */
+        ClusterState readBrokersOfTopic(ClusterState state, ConfigUpdate change, Config config) {
             Set<Integer> online = state.onlineBrokers();
-            Set<Integer> hosts = new TreeSet<>(state.topic(resource.name())
+            Set<Integer> hosts = new TreeSet<>(state.topic(change.resource().name())
                     .map(topic -> InheritedConfigs.replicaBrokers(topic, online))
                     .orElse(Set.of()));
             unreachable.addAll(hosts);
@@ -138,17 +165,14 @@ final class ConfigReads {
             unreachable.removeIf(nodeId -> hosts.contains(nodeId) && !isUnreachable(nodeId, gaps));
             hosts.removeAll(brokers.keySet());
             hosts.removeAll(unreachable);
-            if (!hosts.isEmpty()) {
-                state = withDescribedDefaults(state, change, config, gaps);
-            }
             // An empty value is a removal, after which the topic inherits the defaults of these brokers.
             if (change.edits().containsValue(Optional.<String>empty())) {
                 gaps.stream().findFirst().ifPresent(gap -> notes.add("a default is unknown: " + gap.describe()));
             }
-        } else if (Resources.isGroup(resource) && isUnlisted(resource.name())) {
-            notes.add("group " + resource.name() + " does not exist, or may not be described; check its name");
+            return hosts.isEmpty() ? state : withDescribedDefaults(state, change, config, gaps);
         }
-        if (reachesTopics) {
+
+        void noteUnreadTopics(ClusterState state) {
             InheritedConfigs.gapThatMayHideTopics(state).ifPresent(unread::add);
             unread.addAll(state.topicConfigs().gaps());
             InheritedConfigs.gapThatMayHideTopics(state)
@@ -157,14 +181,6 @@ final class ConfigReads {
                     .findFirst()
                     .ifPresent(gap -> notes.add("could not read " + gap.describe()));
         }
-        return new ObservedConfigs(
-                resource,
-                config,
-                state,
-                brokers,
-                notes,
-                unreachable,
-                unread.stream().distinct().toList());
     }
 
     /** Asks the brokers of the topic for their defaults, if the change could delete records. The gaps are those of their configs. */

@@ -167,9 +167,8 @@ final class TopicEffects {
 
     /**
      * Compares the topic's effective configs before and after a change of its overrides, once for each distinct set of defaults among the
-     * brokers of its replicas. An empty set of defaults stands for a broker that was not read. Its effect shows the
-     * described values, because the facts of stored plans contain those, and also has the risks under the defaults that the
-     * brokers have described, or else those of the worst case.
+     * brokers of its replicas. The effect for a broker that was not read shows the described values, because the facts of stored plans
+     * contain those. It also has the risks under the defaults that the brokers have described, or else those of the worst case.
      */
     static TopicEffects ofTopicChange(ObservedConfigs observed, ConfigPlanBasis basis) {
         Topic topic = observed.topic().orElseThrow();
@@ -177,21 +176,65 @@ final class TopicEffects {
         observed.config()
                 .entries()
                 .forEach(entry -> Values.of(entry).ifPresent(value -> described.put(entry.name(), value)));
-        Map<String, ConfigValue> overrides = InheritedChange.overrides(described);
 
         TopicEffects all = new TopicEffects(basis.change());
         Map<String, Optional<String>> writes = new HashMap<>();
         basis.redactedWrites().forEach((key, value) -> writes.put(key, value.map(ConfigValue::value)));
         ReplicaDefaults replicaDefaults = new ReplicaDefaults(topic, described, writes);
-        List<Map<String, ConfigValue>> distinctBrokerDefaults =
+        for (Map<String, ConfigValue> brokerDefaults : distinctBrokerDefaults(observed, topic)) {
+            ReplicaValues values = ReplicaValues.under(brokerDefaults, described, basis);
+            for (String key : basis.writes().keySet()) {
+                List<ConfigRisk> risks =
+                        new ArrayList<>(InheritedChange.assessRisks(topic, key, values.before(), values.after()));
+                if (key.equals(ControllerElections.CONFIG)
+                        && mayTurnOnElections(observed, described, values.after())
+                        && risks.stream().allMatch(risk -> risk.risk() == Risk.SAFE)) {
+                    risks.add(ConfigRisk.ofElectionByController(topic));
+                }
+                if (values.isBrokerUnread()) {
+                    risks.addAll(replicaDefaults.furtherRisks(observed.state(), key, risks));
+                    if (InheritedConfigs.hasOfflinePartitionOnUnreadBroker(
+                                    topic, observed.brokers().keySet())
+                            || !replicaDefaults.areKnown(observed.state(), key)) {
+                        risks.addAll(ConfigRisk.ofUnreadDefaults(
+                                withoutUnreachableLeaders(topic, observed.unreachableBrokers()),
+                                observed.brokers().keySet(),
+                                risks,
+                                values.worstCaseRisks(topic, key)));
+                    }
+                }
+                all.addEffect(new ConfigPlan.Effect(
+                        new Subject.Topic(topic.name()),
+                        key,
+                        Optional.ofNullable(values.before().get(key)),
+                        Optional.ofNullable(values.after().get(key)),
+                        all.withoutWaivedRisk(key, risks)));
+            }
+        }
+        return all;
+    }
+
+    /** Returns at least one set of defaults. That of a broker that was not read has no values. */
+    private static List<Map<String, ConfigValue>> distinctBrokerDefaults(ObservedConfigs observed, Topic topic) {
+        List<Map<String, ConfigValue>> distinct =
                 InheritedConfigs.replicaBrokers(topic, observed.brokers().keySet()).stream()
                         .map(nodeId -> Optional.ofNullable(observed.brokers().get(nodeId))
                                 .map(broker -> broker.settings().topicDefaults())
                                 .orElse(Map.of()))
                         .distinct()
                         .toList();
-        for (Map<String, ConfigValue> brokerDefaults :
-                distinctBrokerDefaults.isEmpty() ? List.of(Map.<String, ConfigValue>of()) : distinctBrokerDefaults) {
+        return distinct.isEmpty() ? List.of(Map.of()) : distinct;
+    }
+
+    /** A topic's effective configs on one broker, before and after a change. {@code overriddenKeys} are those from before. */
+    private record ReplicaValues(
+            Map<String, ConfigValue> before,
+            Map<String, ConfigValue> after,
+            Set<String> overriddenKeys,
+            boolean isBrokerUnread) {
+        static ReplicaValues under(
+                Map<String, ConfigValue> brokerDefaults, Map<String, ConfigValue> described, ConfigPlanBasis basis) {
+            Map<String, ConfigValue> overrides = InheritedChange.overrides(described);
             // What a key falls back to without an override: this broker's default, or false for a switch that has no
             // broker config.
             Map<String, ConfigValue> valuesWithoutOverride = InheritedChange.effectiveValues(brokerDefaults, Map.of());
@@ -208,41 +251,17 @@ final class TopicEffects {
                 value.or(() -> Optional.ofNullable(valuesWithoutOverride.get(key)))
                         .ifPresent(known -> after.put(key, known));
             });
-            for (String key : basis.writes().keySet()) {
-                List<ConfigRisk> risks = new ArrayList<>(InheritedChange.assessRisks(topic, key, before, after));
-                if (key.equals(ControllerElections.CONFIG)
-                        && mayTurnOnElections(observed, described, after)
-                        && risks.stream().allMatch(risk -> risk.risk() == Risk.SAFE)) {
-                    risks.add(ConfigRisk.ofElectionByController(topic));
-                }
-                if (brokerDefaults.isEmpty()) {
-                    risks.addAll(replicaDefaults.furtherRisks(observed.state(), key, risks));
-                }
-                if (brokerDefaults.isEmpty()
-                        && (InheritedConfigs.hasOfflinePartitionOnUnreadBroker(
-                                        topic, observed.brokers().keySet())
-                                || !replicaDefaults.areKnown(observed.state(), key))) {
-                    List<ConfigRisk> worst = InheritedChange.assessRisks(
-                            topic,
-                            key,
-                            InheritedConfigs.withoutInheritedValues(before, overrides.keySet()),
-                            InheritedConfigs.withoutInheritedValues(
-                                    after, InheritedChange.overrides(after).keySet()));
-                    risks.addAll(ConfigRisk.ofUnreadDefaults(
-                            withoutUnreachableLeaders(topic, observed.unreachableBrokers()),
-                            observed.brokers().keySet(),
-                            risks,
-                            worst));
-                }
-                all.addEffect(new ConfigPlan.Effect(
-                        new Subject.Topic(topic.name()),
-                        key,
-                        Optional.ofNullable(before.get(key)),
-                        Optional.ofNullable(after.get(key)),
-                        all.withoutWaivedRisk(key, risks)));
-            }
+            return new ReplicaValues(before, after, overrides.keySet(), brokerDefaults.isEmpty());
         }
-        return all;
+
+        List<ConfigRisk> worstCaseRisks(Topic topic, String key) {
+            return InheritedChange.assessRisks(
+                    topic,
+                    key,
+                    InheritedConfigs.withoutInheritedValues(before, overriddenKeys),
+                    InheritedConfigs.withoutInheritedValues(
+                            after, InheritedChange.overrides(after).keySet()));
+        }
     }
 
     private static boolean mayTurnOnElections(

@@ -90,37 +90,15 @@ final class GroupReader {
 
     Observed<Map<String, ConsumerGroup>> read(
             Map<String, ListedGroup> listed, List<Gap> listingGaps, LeaderCalls leaders) {
-        Map<String, Supplier<Observed<GroupDescription>>> descriptions =
-                new DescribedGroups(calls).ask(listed.values());
-        var commits = new GroupCommits(calls).read(listed, leaders);
-        List<GroupObservation> observed = new ArrayList<>();
-        listed.forEach((id, listing) -> observed.add(GroupObservation.of(
-                listing, awaitReply(descriptions.get(id), id), commits.getOrDefault(id, unanswered(id)))));
-        // If the caller selected topics, this drops the partitions of groups that read none of them.
-        observed.replaceAll(selection);
+        List<GroupObservation> observed = readDescriptionsAndCommits(listed, leaders);
 
         // Request the log offsets only after all commits have arrived, or a busy group could seem ahead of its log.
-        Map<IsolationLevel, ByPartition<TopicPartition>> wanted = new EnumMap<>(IsolationLevel.class);
         Set<String> committedTopics = new HashSet<>();
         for (GroupObservation group : observed) {
             group.commits().orElse(Map.of()).keySet().forEach(partition -> committedTopics.add(partition.topic()));
-            ByPartition<TopicPartition> partitions =
-                    wanted.computeIfAbsent(isolation(group.id()), _ -> new ByPartition<>());
-            group.partitions().forEach(partition -> partitions.put(partition, partition));
         }
         PartitionCounts counts = PartitionCounts.ask(leaders, committedTopics, partitionCounts);
-        if (uncommittedLogListener != null) {
-            // The partitions that have neither a commit nor an owner join the same requests.
-            for (GroupObservation group : observed) {
-                ByPartition<TopicPartition> partitions = Objects.requireNonNull(wanted.get(isolation(group.id())));
-                counts.otherPartitionsOfSameTopics(
-                                group.commits().orElse(Map.of()).keySet())
-                        .forEach(partition -> partitions.put(partition, partition));
-            }
-        }
-        Map<IsolationLevel, LogRanges> ends = new EnumMap<>(IsolationLevel.class);
-        wanted.forEach(
-                (isolation, partitions) -> ends.put(isolation, LogRanges.ask(leaders, partitions.values(), isolation)));
+        Map<IsolationLevel, LogRanges> ends = askForLogRanges(observed, counts, leaders);
 
         List<Gap> gaps = new ArrayList<>(listingGaps);
         gaps.addAll(counts.gaps());
@@ -153,6 +131,41 @@ final class GroupReader {
         // Lag that the selection skipped does not make the result incomplete.
         gaps.removeIf(GroupObservation.NO_READER::equals);
         return Observed.of(Collections.unmodifiableMap(groups), gaps);
+    }
+
+    private List<GroupObservation> readDescriptionsAndCommits(Map<String, ListedGroup> listed, LeaderCalls leaders) {
+        Map<String, Supplier<Observed<GroupDescription>>> descriptions =
+                new DescribedGroups(calls).ask(listed.values());
+        var commits = new GroupCommits(calls).read(listed, leaders);
+        List<GroupObservation> observed = new ArrayList<>();
+        listed.forEach((id, listing) -> observed.add(GroupObservation.of(
+                listing, awaitReply(descriptions.get(id), id), commits.getOrDefault(id, unanswered(id)))));
+        // If the caller selected topics, this drops the partitions of groups that read none of them.
+        observed.replaceAll(selection);
+        return observed;
+    }
+
+    private Map<IsolationLevel, LogRanges> askForLogRanges(
+            List<GroupObservation> observed, PartitionCounts counts, LeaderCalls leaders) {
+        Map<IsolationLevel, ByPartition<TopicPartition>> wanted = new EnumMap<>(IsolationLevel.class);
+        for (GroupObservation group : observed) {
+            ByPartition<TopicPartition> partitions =
+                    wanted.computeIfAbsent(isolation(group.id()), _ -> new ByPartition<>());
+            group.partitions().forEach(partition -> partitions.put(partition, partition));
+        }
+        if (uncommittedLogListener != null) {
+            // The partitions that have neither a commit nor an owner join the same requests.
+            for (GroupObservation group : observed) {
+                ByPartition<TopicPartition> partitions = Objects.requireNonNull(wanted.get(isolation(group.id())));
+                counts.otherPartitionsOfSameTopics(
+                                group.commits().orElse(Map.of()).keySet())
+                        .forEach(partition -> partitions.put(partition, partition));
+            }
+        }
+        Map<IsolationLevel, LogRanges> ends = new EnumMap<>(IsolationLevel.class);
+        wanted.forEach(
+                (isolation, partitions) -> ends.put(isolation, LogRanges.ask(leaders, partitions.values(), isolation)));
+        return ends;
     }
 
     private static boolean isBelowLogStart(ConsumerGroup group) {

@@ -381,10 +381,12 @@ final class ResetDecision {
                             + " use allowUncheckedOffsets()"));
             return Optional.empty();
         }
-        if (offset >= 0) {
-            return Optional.of(offset);
-        }
-        // Every record is older than the time, so the only possible target is the log end.
+        return offset >= 0 ? Optional.of(offset) : resolveTimeAfterLastRecord(partition, from, range);
+    }
+
+    /** Every record is older than the time, so the only possible target is the log end. */
+    private Optional<Long> resolveTimeAfterLastRecord(
+            TopicPartition partition, OptionalLong from, ResetObservation.Range range) {
         boolean logIsEmpty = range.start() == range.end();
         if (logIsEmpty || request.outOfRange() == ResetRequest.OutOfRange.CLAMP) {
             return Optional.of(range.end());

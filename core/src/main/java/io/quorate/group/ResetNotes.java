@@ -62,6 +62,17 @@ final class ResetNotes {
             Map<TopicPartition, Long> acknowledged,
             List<OffsetChange> changes) {
         List<ResetNote> notes = new ArrayList<>();
+        addNotesOnLeftOutPartitions(notes, observed);
+        addNotesOnNewOffsets(notes, observed, changes);
+        joinMatching(acknowledged.keySet(), partition -> true)
+                .ifPresent(names -> notes.add(
+                        ResetNote.of("the group has acknowledged records after its stored start offset in " + names
+                                + ". Kafka reports how many, not which, so they are counted as if they came first")));
+        addNotesOnKindOfGroup(notes, request, observed);
+        return notes;
+    }
+
+    private static void addNotesOnLeftOutPartitions(List<ResetNote> notes, ResetObservation observed) {
         if (observed.commits().value().isPresent()) {
             observed.commits()
                     .gaps()
@@ -83,6 +94,10 @@ final class ResetNotes {
         joinMatching(observed.leftOut(), commits::containsKey)
                 .ifPresent(names ->
                         notes.add(ResetNote.of("not reset, because the target has no offsets for them: " + names)));
+    }
+
+    private static void addNotesOnNewOffsets(
+            List<ResetNote> notes, ResetObservation observed, List<OffsetChange> changes) {
         // A negative log end means that the log could not be read, so the offset cannot be compared with it.
         Set<TopicPartition> outside = changes.stream()
                 .filter(change -> change.logEnd() >= 0)
@@ -107,10 +122,9 @@ final class ResetNotes {
                         ResetNote.Kind.OTHER,
                         (gap.category() == Gap.Category.NOT_ASKED ? UNCHECKED : UNDATED) + gap.describe(),
                         gap)));
-        joinMatching(acknowledged.keySet(), partition -> true)
-                .ifPresent(names -> notes.add(
-                        ResetNote.of("the group has acknowledged records after its stored start offset in " + names
-                                + ". Kafka reports how many, not which, so they are counted as if they came first")));
+    }
+
+    private static void addNotesOnKindOfGroup(List<ResetNote> notes, ResetRequest request, ResetObservation observed) {
         Optional<ResetObservation.Standing> standing = observed.group().value().flatMap(found -> found);
         // Compare by name, because older clients lack the constant.
         if (standing.filter(found -> found.type().name().equals("STREAMS")).isPresent()) {
@@ -136,7 +150,6 @@ final class ResetNotes {
                             + " offsets.retention.minutes after the last member left, regardless of when they were committed."
                             + " Start a member before then, or keep a backup"));
         }
-        return notes;
     }
 
     /** Reads a note of a ticket, which stores only its text. */

@@ -185,22 +185,7 @@ final class TopicCheck {
                         .filter(drift -> isStrict() || drift.risk() != Risk.ORDERING)
                         .map(TopicDrift::topic)
                         .collect(Collectors.toSet()));
-        // A retry bean adds nothing to the policy of its topic, so it causes no drift. KafkaAdmin applies it.
-        for (String topic : all.topics()) {
-            cluster.bean(topic)
-                    .filter(_ -> !declared.contains(topic) && admin.autoCreates())
-                    .ifPresent(bean -> {
-                        if (overruled.addsPartitions(bean) && overruled.contains(bean)) {
-                            LOGGER.warn(
-                                    "Topic {} does not get the {} partitions of @RetryableTopic, because its declaration, its compaction or"
-                                            + " quorate.startup.on-drift=fail forbids that. Correct numPartitions, or declare the count under quorate.topics.",
-                                    topic,
-                                    bean.numPartitions());
-                        } else if (state.topic(topic).map(Topic::partitionCount).orElse(0) < bean.numPartitions()) {
-                            leftToSpring.add(topic);
-                        }
-                    });
-        }
+        addTopicsOfRetryBeans(leftToSpring, overruled, state);
         // If the start may go on and KafkaAdmin has work left, verify reports the result after that work.
         if (leftToSpring.isEmpty() || !result.isSuccess()) {
             logOrRefuseStart(result);
@@ -233,6 +218,25 @@ final class TopicCheck {
             admin.admin().setClusterId(state.clusterId()); // saves it a client of its own for observations
         }
         return !leftToSpring.isEmpty();
+    }
+
+    /** A retry bean adds nothing to the policy of its topic, so it causes no drift. {@code KafkaAdmin} applies it. */
+    private void addTopicsOfRetryBeans(Set<String> leftToSpring, OverruledBeans overruled, ClusterState state) {
+        for (String topic : all.topics()) {
+            cluster.bean(topic)
+                    .filter(_ -> !declared.contains(topic) && admin.autoCreates())
+                    .ifPresent(bean -> {
+                        if (overruled.addsPartitions(bean) && overruled.contains(bean)) {
+                            LOGGER.warn(
+                                    "Topic {} does not get the {} partitions of @RetryableTopic, because its declaration, its compaction or"
+                                            + " quorate.startup.on-drift=fail forbids that. Correct numPartitions, or declare the count under quorate.topics.",
+                                    topic,
+                                    bean.numPartitions());
+                        } else if (state.topic(topic).map(Topic::partitionCount).orElse(0) < bean.numPartitions()) {
+                            leftToSpring.add(topic);
+                        }
+                    });
+        }
     }
 
     /** Returns the drifts that the retry beans would cause if they were declarations. Their risks tell whether partitions may be added. */

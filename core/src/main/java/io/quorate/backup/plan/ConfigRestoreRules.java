@@ -279,53 +279,26 @@ final class ConfigRestoreRules {
     private void planValues(ConfigScope scope, String name, ConfigBackup saved, ConfigBackup there, Steps steps) {
         Map<String, String> set = new TreeMap<>();
         Map<String, String> before = new TreeMap<>();
-        saved.values().entrySet().stream()
-                .filter(entry -> !hasSameValue(entry, there))
-                .forEach(entry -> {
-                    String key = entry.getKey();
-                    String value = entry.getValue();
-                    String now = there.values().get(key);
-                    String both =
-                            (now == null ? "it is not set" : "it is " + now) + ", but the backup has " + value + ": ";
-                    RestoreItem item = item(scope, name, Optional.of(key));
-                    List<ConfigRisk> risks = refused.get(item);
-                    if (risks != null) {
-                        List<Risk> needed = risks.stream()
-                                .map(ConfigRisk::risk)
-                                .distinct()
-                                .sorted()
-                                .toList();
-                        steps.refuse(
-                                item,
-                                needed.stream().allMatch(Risk::canBeConsentedTo)
-                                        ? Problem.Kind.NEEDS_CONSENT
-                                        : Problem.Kind.UNSAFE,
-                                both
-                                        + risks.stream()
-                                                .map(ConfigRisk::reason)
-                                                .distinct()
-                                                .collect(Collectors.joining("; ")),
-                                needed.contains(Risk.IMPOSSIBLE)
-                                        ? "then plan again"
-                                        : steps.askForConsent(item, needed)
-                                                + (key.equals(ElrImpact.CONFIG)
-                                                        ? ", or pass " + needed + " to minIsrRisks"
-                                                        : ""));
-                        return;
-                    }
-                    set.put(key, value);
-                    warnings.getOrDefault(item, List.of()).forEach(warning -> steps.warn(item, warning));
-                    List<String> offline = offlineTopics.getOrDefault(item, List.of());
-                    if (!offline.isEmpty()) {
-                        steps.warn(
-                                item,
-                                "it may lose records of " + Text.named("topic", offline)
-                                        + ", where a partition is offline");
-                    }
-                    if (now != null) {
-                        before.put(key, now);
-                    }
-                });
+        for (Map.Entry<String, String> entry : saved.values().entrySet()) {
+            if (hasSameValue(entry, there)) {
+                continue;
+            }
+            String key = entry.getKey();
+            String now = there.values().get(key);
+            RestoreItem item = item(scope, name, Optional.of(key));
+            List<ConfigRisk> risks = refused.get(item);
+            if (risks != null) {
+                String difference =
+                        (now == null ? "it is not set" : "it is " + now) + ", but the backup has " + entry.getValue();
+                refuseValue(item, key, difference, risks, steps);
+            } else {
+                set.put(key, entry.getValue());
+                warnOfValue(item, steps);
+                if (now != null) {
+                    before.put(key, now);
+                }
+            }
+        }
         if (!set.isEmpty()) {
             steps.add(new RestoreStep.SetConfigs(scope, name, set, before));
         } else if (saved.values().entrySet().stream().anyMatch(entry -> hasSameValue(entry, there))) {
@@ -336,6 +309,30 @@ final class ConfigRestoreRules {
                 there.values().keySet(),
                 saved.values().keySet(),
                 steps);
+    }
+
+    private static void refuseValue(
+            RestoreItem item, String key, String difference, List<ConfigRisk> risks, Steps steps) {
+        List<Risk> needed =
+                risks.stream().map(ConfigRisk::risk).distinct().sorted().toList();
+        steps.refuse(
+                item,
+                needed.stream().allMatch(Risk::canBeConsentedTo) ? Problem.Kind.NEEDS_CONSENT : Problem.Kind.UNSAFE,
+                difference + ": "
+                        + risks.stream().map(ConfigRisk::reason).distinct().collect(Collectors.joining("; ")),
+                needed.contains(Risk.IMPOSSIBLE)
+                        ? "then plan again"
+                        : steps.askForConsent(item, needed)
+                                + (key.equals(ElrImpact.CONFIG) ? ", or pass " + needed + " to minIsrRisks" : ""));
+    }
+
+    private void warnOfValue(RestoreItem item, Steps steps) {
+        warnings.getOrDefault(item, List.of()).forEach(warning -> steps.warn(item, warning));
+        List<String> offline = offlineTopics.getOrDefault(item, List.of());
+        if (!offline.isEmpty()) {
+            steps.warn(
+                    item, "it may lose records of " + Text.named("topic", offline) + ", where a partition is offline");
+        }
     }
 
     private static boolean hasSameValue(Map.Entry<String, String> saved, ConfigBackup there) {

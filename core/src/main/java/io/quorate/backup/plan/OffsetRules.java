@@ -40,6 +40,9 @@ final class OffsetRules {
     private static final List<Risk> SKIPPING = List.of(Risk.DATA_LOSS);
     private static final String BY_TIME =
             "once it has the same records, restore by timestamp (OffsetRestore.BY_TIMESTAMP)";
+    private static final String STALE_POSITION =
+            ". Members that have run since the topic was deleted may keep their old position and skip that many"
+                    + " new records: first stop them, and reset the group to earliest in this topic (GroupChanges)";
 
     private final ClusterBackup backup;
     private final RestoreTarget target;
@@ -130,19 +133,17 @@ final class OffsetRules {
             Map<TopicPartition, OffsetBackup> saved,
             Optional<GroupBackup> there,
             Steps steps) {
-        Map<TopicPartition, CommittedOffset> now = Map.of();
-        if (there.isPresent()) {
-            if (!there.get().offsets().isComplete()) {
-                Gap unseen = there.get().offsets().gaps().getFirst();
-                steps.refuse(
-                        item(id, Optional.empty()),
-                        unseen,
-                        "its committed offsets could not be read: " + unseen.describe(),
-                        "plan again");
-                return;
-            }
-            now = there.get().commits().orElse(Map.of());
+        if (there.isPresent() && !there.get().offsets().isComplete()) {
+            Gap unseen = there.get().offsets().gaps().getFirst();
+            steps.refuse(
+                    item(id, Optional.empty()),
+                    unseen,
+                    "its committed offsets could not be read: " + unseen.describe(),
+                    "plan again");
+            return;
         }
+        Map<TopicPartition, CommittedOffset> now =
+                there.flatMap(group -> group.commits().value()).orElse(Map.of());
         Map<TopicPartition, CommittedOffset> commits = new HashMap<>();
         Map<TopicPartition, Long> before = new HashMap<>();
         boolean anySame = false;
@@ -151,15 +152,7 @@ final class OffsetRules {
             TopicPartition partition = entry.getKey();
             RestoreItem item = item(id, Optional.of(partition));
             CommittedOffset current = now.get(partition);
-            OffsetAction action = switch (decideOffset(item, partition, entry.getValue(), current, share)) {
-                case OffsetAction plain -> plain;
-                case WithWarning doubted -> {
-                    steps.warn(item, doubted.warning());
-                    steps.addAcceptedRisks(item, doubted.accepted());
-                    yield doubted.anyway();
-                }
-            };
-            switch (action) {
+            switch (reportWarning(item, decideOffset(item, partition, entry.getValue(), current, share), steps)) {
                 case Refusal not ->
                     steps.refuse(
                             item, new Reason(not.kind(), item.subject(), not.reason(), not.errorType()), not.remedy());
@@ -167,13 +160,14 @@ final class OffsetRules {
                 case Inapplicable _ when !share && !isActive(there) && hasExpired(partition, entry.getValue()) -> {}
                 case Inapplicable not ->
                     steps.addNotPossible(
-                            item, not.reason() + "; " + not.remedy() + stalePositionWarning(partition, there));
+                            item,
+                            not.reason() + "; " + not.remedy()
+                                    + (mayKeepStalePosition(partition, there) ? STALE_POSITION : ""));
                 case Reached reached -> {
                     anySame = true;
                     ahead += reached.passed() ? 1 : 0;
-                    String stale = stalePositionWarning(partition, there);
-                    if (reached.passed() && !stale.isEmpty()) {
-                        steps.warn(item, "it is ahead of the backup in a recreated topic" + stale);
+                    if (reached.passed() && mayKeepStalePosition(partition, there)) {
+                        steps.warn(item, "it is ahead of the backup in a recreated topic" + STALE_POSITION);
                     }
                 }
                 case CommitAt at -> {
@@ -199,6 +193,18 @@ final class OffsetRules {
         addGroupStep(step, there, anySame, steps);
     }
 
+    /** Adds the warning of a decision to the plan, if it has one, and returns what is to be done. */
+    private static OffsetAction reportWarning(RestoreItem item, OffsetDecision decision, Steps steps) {
+        return switch (decision) {
+            case OffsetAction plain -> plain;
+            case WithWarning doubted -> {
+                steps.warn(item, doubted.warning());
+                steps.addAcceptedRisks(item, doubted.accepted());
+                yield doubted.anyway();
+            }
+        };
+    }
+
     private boolean hasExpired(TopicPartition partition, OffsetBackup saved) {
         return target.state()
                 .topic(partition.topic())
@@ -209,17 +215,11 @@ final class OffsetRules {
                 .isPresent();
     }
 
-    /**
-     * Returns a warning to append if the topic was deleted and the consumer group has members; otherwise an empty string.
-     * {@link RunningConsumers} explains the harm.
-     */
-    private String stalePositionWarning(TopicPartition partition, Optional<GroupBackup> there) {
+    /** Whether the topic was deleted, and the consumer group has members. {@link RunningConsumers} explains the harm. */
+    private boolean mayKeepStalePosition(TopicPartition partition, Optional<GroupBackup> there) {
         Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
         boolean wasDeleted = topic == null ? sameCluster : ClusterIdentityRules.isRecreated(backup, target, topic);
-        return wasDeleted && isActive(there) && !isShare(there.orElseThrow())
-                ? ". Members that have run since the topic was deleted may keep their old position and skip that many"
-                        + " new records: first stop them, and reset the group to earliest in this topic (GroupChanges)"
-                : "";
+        return wasDeleted && isActive(there) && !isShare(there.orElseThrow());
     }
 
     private void addGroupStep(
@@ -364,20 +364,16 @@ final class OffsetRules {
                 List.of());
     }
 
-    /**
-     * Decides from the lookup of the saved timestamp at the target. Two results need consent. If all records are older than the timestamp,
-     * a group that had caught up can resume at the log end. If the timestamp may be that of a transaction marker, moving the group forward
-     * may skip records.
-     */
+    /** Where the lookup of a saved timestamp would move a group, and what that means for its present offset. */
+    private record Move(RestoreItem item, long offset, OffsetAction decision, boolean isForward) {}
+
+    /** Decides from the lookup of the saved timestamp at the target. */
     private OffsetDecision decideByTimestamp(
             RestoreItem item,
             TopicPartition partition,
             OffsetBackup saved,
             LogRange range,
             @Nullable CommittedOffset current) {
-        // A position that is not found is a refusal if the group has no committed offset and the log has records,
-        // because the group could then skip them. Otherwise it is only a warning.
-        boolean maySkip = current == null && range.start() < range.end();
         if (saved.recordTime().isEmpty()) {
             String reason = "the backup has no timestamp for this offset";
             boolean wasOutside = saved.log()
@@ -388,7 +384,7 @@ final class OffsetRules {
                             reason
                                     + ", which was outside its log, so consumers without a commit follow auto.offset.reset and may skip records",
                             RESET + ", with createGroup() and topics(...) if it does not exist")
-                    : notFound(maySkip, new Refusal(Problem.Kind.UNSAFE, reason, RESET));
+                    : notFound(range, current, new Refusal(Problem.Kind.UNSAFE, reason, RESET));
         }
         Observed<Long> found = target.byTime()
                 .get(new PartitionTime(partition, saved.recordTime().get()));
@@ -408,60 +404,81 @@ final class OffsetRules {
         // The saved leader epoch is dropped, because it belongs to another log.
         OffsetAction decision = decideWithinLog(
                 new CommittedOffset(offset, Optional.empty(), saved.commit().metadata()), range, current);
-        boolean forward = decision instanceof CommitAt && (current == null || current.offset() < offset);
-        boolean accepted = options.acceptedRisks(item).containsAll(SKIPPING);
+        Move move = new Move(
+                item, offset, decision, decision instanceof CommitAt && (current == null || current.offset() < offset));
         if (allOlder) {
-            String reason = "no record has a timestamp at or after "
-                    + saved.recordTime().get();
-            String remedy =
-                    "restore its records first; or reset it (GroupChanges) to latest, if all of them have been read";
-            // A group that has read everything may stand before the last transaction marker.
-            if (range.start() == range.end()
-                    || saved.log()
-                            .filter(log -> log.end() - saved.commit().offset() <= 1)
-                            .isEmpty()) {
-                return notFound(maySkip, new Refusal(Problem.Kind.UNSAFE, reason, remedy));
-            }
-            reason +=
-                    ". The group had a lag of at most 1, and resuming at the end skips that and any records written after the backup";
-            if (accepted) {
-                return new WithWarning(decision, reason, forward ? SKIPPING : List.of());
-            }
-            // A group with a commit only gets a warning, so the plan does not require that it be moved to the end.
-            String consent =
-                    current == null ? askForConsent.apply(item, SKIPPING) : Steps.consentRemedy(item, SKIPPING);
-            return notFound(maySkip, new Refusal(Problem.Kind.NEEDS_CONSENT, reason, consent + "; or " + remedy));
+            return decideAtLogEnd(move, saved, range, current);
         }
         Optional<String> unchecked =
                 uncheckedTimes.findCause(item, partition, saved.commit().offset());
         // Neither the backup nor the lookup doubts the timestamp, or there is no earlier record to skip.
-        if ((found.isComplete() && unchecked.isEmpty()) || offset <= range.start()) {
-            return decision;
+        return (found.isComplete() && unchecked.isEmpty()) || offset <= range.start()
+                ? decision
+                : decideDoubtedMove(move, found.gaps(), unchecked);
+    }
+
+    /** All records are older than the timestamp. With consent, a group that had caught up can resume at the log end. */
+    private OffsetDecision decideAtLogEnd(
+            Move move, OffsetBackup saved, LogRange range, @Nullable CommittedOffset current) {
+        String reason =
+                "no record has a timestamp at or after " + saved.recordTime().orElseThrow();
+        String remedy =
+                "restore its records first; or reset it (GroupChanges) to latest, if all of them have been read";
+        // A group that has read everything may stand before the last transaction marker.
+        if (range.start() == range.end()
+                || saved.log()
+                        .filter(log -> log.end() - saved.commit().offset() <= 1)
+                        .isEmpty()) {
+            return notFound(range, current, new Refusal(Problem.Kind.UNSAFE, reason, remedy));
         }
+        reason +=
+                ". The group had a lag of at most 1, and resuming at the end skips that and any records written after the backup";
+        if (options.acceptedRisks(move.item()).containsAll(SKIPPING)) {
+            return new WithWarning(move.decision(), reason, move.isForward() ? SKIPPING : List.of());
+        }
+        // A group with a commit only gets a warning, so the plan does not require that it be moved to the end.
+        String consent = current == null
+                ? askForConsent.apply(move.item(), SKIPPING)
+                : Steps.consentRemedy(move.item(), SKIPPING);
+        return notFound(range, current, new Refusal(Problem.Kind.NEEDS_CONSENT, reason, consent + "; or " + remedy));
+    }
+
+    /** The timestamp may be that of a transaction marker, so moving the group forward may skip records, and needs consent. */
+    private OffsetDecision decideDoubtedMove(Move move, List<Gap> lookupGaps, Optional<String> unchecked) {
         // Compaction explains a sign of the kind VANISHED.
-        Optional<Gap> sign = found.gaps().stream()
+        Optional<Gap> sign = lookupGaps.stream()
                 .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .findFirst();
-        String doubt = "if the saved time is that of a transaction marker, offset " + offset + " may skip records: "
-                + sign.map(Gap::cause)
-                        .or(() -> unchecked)
-                        .orElseGet(() -> found.gaps().getFirst().cause());
-        if (!forward || (sign.isEmpty() && unchecked.isEmpty())) {
-            return new WithWarning(decision, doubt, List.of());
+        String doubt =
+                "if the saved time is that of a transaction marker, offset " + move.offset() + " may skip records: "
+                        + sign.map(Gap::cause)
+                                .or(() -> unchecked)
+                                .orElseGet(() -> lookupGaps.getFirst().cause());
+        if (!move.isForward() || (sign.isEmpty() && unchecked.isEmpty())) {
+            return new WithWarning(move.decision(), doubt, List.of());
         }
-        if (accepted || (sign.isEmpty() && options.acceptsUncheckedRecordTimes())) {
-            return new WithWarning(decision, doubt, SKIPPING);
+        if (options.acceptedRisks(move.item()).containsAll(SKIPPING)
+                || (sign.isEmpty() && options.acceptsUncheckedRecordTimes())) {
+            return new WithWarning(move.decision(), doubt, SKIPPING);
         }
         String remedy = sign.isEmpty()
                 ? "to accept all unchecked times, which is safe for topics that never had transactions, use"
                         + " RestoreOptions.Builder.acceptUncheckedRecordTimes(); or "
                 : "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or ";
         return new Refusal(
-                Problem.Kind.NEEDS_CONSENT, doubt, remedy + RESET + "; or, " + askForConsent.apply(item, SKIPPING));
+                Problem.Kind.NEEDS_CONSENT,
+                doubt,
+                remedy + RESET + "; or, " + askForConsent.apply(move.item(), SKIPPING));
     }
 
-    private static OffsetAction notFound(boolean maySkip, Refusal refusal) {
-        return maySkip ? refusal : new Inapplicable(refusal.reason(), refusal.remedy());
+    /**
+     * A position that is not found is a refusal if the group has no committed offset and the log has records, because the group could then
+     * skip them. Otherwise it is only a warning.
+     */
+    private static OffsetAction notFound(LogRange range, @Nullable CommittedOffset current, Refusal refusal) {
+        return current == null && range.start() < range.end()
+                ? refusal
+                : new Inapplicable(refusal.reason(), refusal.remedy());
     }
 
     /** Compares the offset to restore with the group's current offset and the log's range. Never moves the group backwards. */

@@ -61,7 +61,8 @@ final class TopicRestoreRules {
         saved.get().forEach((name, topic) -> {
             Topic there = target.state().topics().orElse(Map.of()).get(name);
             if (there != null) {
-                planExistingTopic(topic, there, logStarts, steps);
+                planPartitionCount(topic, there, logStarts, steps);
+                compareReplicationFactors(topic, there, steps);
                 if (topic.replicas().size() > there.partitionCount()) {
                     warnOfStreamsApplications(name, seen.get().keySet(), steps);
                 }
@@ -91,15 +92,8 @@ final class TopicRestoreRules {
         RestoreItem item = new RestoreItem.OfTopic(name);
         ConfigBackup configs =
                 backup.configs(ConfigScope.TOPIC).orElse(Map.of()).get(name);
-        Set<Integer> online = target.state().onlineBrokers();
         Set<Integer> factors = topic.replicas().stream().map(List::size).collect(Collectors.toCollection(TreeSet::new));
-        Set<Integer> unavailableBrokers = new TreeSet<>();
-        topic.replicas().forEach(unavailableBrokers::addAll);
-        Set<Integer> closed = new TreeSet<>(online);
-        closed.removeAll(ReplicaIntake.brokers(target.state(), ReplicaIntake::isPossible));
-        boolean namesClosedBroker = !Collections.disjoint(unavailableBrokers, closed);
-        String whyClosed = "the log dirs of " + Text.named("broker", closed) + " are cordoned or have failed";
-        unavailableBrokers.removeAll(online);
+        Optional<Objection> ofBrokers = findObjectionOfBrokers(topic, factors);
         if (configs == null) {
             steps.refuse(
                     item,
@@ -112,33 +106,12 @@ final class TopicRestoreRules {
                     Problem.Kind.UNSAFE,
                     "its replication factor is unknown: the source cluster did not report replica lists",
                     "create the topic, and plan again");
-        } else if (options.placement() == Placement.AS_IN_BACKUP && !unavailableBrokers.isEmpty()) {
+        } else if (ofBrokers.isPresent()) {
             steps.refuse(
                     item,
                     Problem.Kind.INVALID,
-                    "it had replicas on brokers " + unavailableBrokers + ", but the online brokers are "
-                            + new TreeSet<>(online),
-                    "start these brokers, or let the brokers choose (Placement.BROKERS_CHOOSE)");
-        } else if (factors.stream().anyMatch(factor -> factor > online.size())) {
-            steps.refuse(
-                    item,
-                    Problem.Kind.INVALID,
-                    "its replication factor is " + Text.and(factors) + ", but only "
-                            + Text.count(online.size(), "broker is", "brokers are") + " online",
-                    "start more brokers, or create it with fewer replicas" + " and raise the replication factor later");
-        } else if (factors.stream().anyMatch(factor -> factor > online.size() - closed.size())) {
-            steps.refuse(
-                    item,
-                    Problem.Kind.INVALID,
-                    "its replication factor is " + Text.and(factors) + ", but " + whyClosed + ", which leaves "
-                            + Text.count(online.size() - closed.size(), "broker"),
-                    "remove cordoned.log.dirs or repair the disks, or create it with fewer replicas and raise the replication factor later");
-        } else if (options.placement() == Placement.AS_IN_BACKUP && namesClosedBroker) {
-            steps.refuse(
-                    item,
-                    Problem.Kind.INVALID,
-                    whyClosed + ", and it had replicas there",
-                    "remove cordoned.log.dirs or repair the disks, or let the brokers choose (Placement.BROKERS_CHOOSE)");
+                    ofBrokers.get().reason(),
+                    ofBrokers.get().remedy());
         } else if (factors.size() != 1) {
             steps.refuse(
                     item,
@@ -152,7 +125,47 @@ final class TopicRestoreRules {
         }
     }
 
-    private void planExistingTopic(TopicBackup topic, Topic there, LogStartRules logStarts, Steps steps) {
+    private record Objection(String reason, String remedy) {}
+
+    /** Returns why the target's brokers cannot take the replicas of a missing topic, which has these replication factors. */
+    private Optional<Objection> findObjectionOfBrokers(TopicBackup topic, Set<Integer> factors) {
+        Set<Integer> online = target.state().onlineBrokers();
+        Set<Integer> unavailableBrokers = new TreeSet<>();
+        topic.replicas().forEach(unavailableBrokers::addAll);
+        Set<Integer> closed = new TreeSet<>(online);
+        closed.removeAll(ReplicaIntake.brokers(target.state(), ReplicaIntake::isPossible));
+        boolean namesClosedBroker = !Collections.disjoint(unavailableBrokers, closed);
+        String whyClosed = "the log dirs of " + Text.named("broker", closed) + " are cordoned or have failed";
+        unavailableBrokers.removeAll(online);
+        if (options.placement() == Placement.AS_IN_BACKUP && !unavailableBrokers.isEmpty()) {
+            return Optional.of(new Objection(
+                    "it had replicas on brokers " + unavailableBrokers + ", but the online brokers are "
+                            + new TreeSet<>(online),
+                    "start these brokers, or let the brokers choose (Placement.BROKERS_CHOOSE)"));
+        }
+        if (factors.stream().anyMatch(factor -> factor > online.size())) {
+            return Optional.of(new Objection(
+                    "its replication factor is " + Text.and(factors) + ", but only "
+                            + Text.count(online.size(), "broker is", "brokers are") + " online",
+                    "start more brokers, or create it with fewer replicas and raise the replication factor later"));
+        }
+        if (factors.stream().anyMatch(factor -> factor > online.size() - closed.size())) {
+            return Optional.of(
+                    new Objection(
+                            "its replication factor is " + Text.and(factors) + ", but " + whyClosed + ", which leaves "
+                                    + Text.count(online.size() - closed.size(), "broker"),
+                            "remove cordoned.log.dirs or repair the disks, or create it with fewer replicas and raise the replication factor later"));
+        }
+        if (options.placement() == Placement.AS_IN_BACKUP && namesClosedBroker) {
+            return Optional.of(
+                    new Objection(
+                            whyClosed + ", and it had replicas there",
+                            "remove cordoned.log.dirs or repair the disks, or let the brokers choose (Placement.BROKERS_CHOOSE)"));
+        }
+        return Optional.empty();
+    }
+
+    private void planPartitionCount(TopicBackup topic, Topic there, LogStartRules logStarts, Steps steps) {
         RestoreItem item = new RestoreItem.OfTopic(there.name());
         int wanted = topic.replicas().size();
         int now = there.partitionCount();
@@ -202,6 +215,10 @@ final class TopicRestoreRules {
         } else {
             steps.addSame(item);
         }
+    }
+
+    private static void compareReplicationFactors(TopicBackup topic, Topic there, Steps steps) {
+        RestoreItem item = new RestoreItem.OfTopic(there.name());
         // An empty replica list in the backup, like a replication factor of 0 at the target, means that the cluster did
         // not report the replicas. There is then nothing to compare.
         if (there.replicaGap().isPresent() && !topic.replicas().contains(List.of())) {
@@ -209,7 +226,7 @@ final class TopicRestoreRules {
         }
         List<Integer> partitionsWithFewerReplicas = there.partitions().stream()
                 .map(partition -> partition.index())
-                .filter(index -> index < wanted
+                .filter(index -> index < topic.replicas().size()
                         && there.replicationFactor(index) > 0
                         && there.targetReplicationFactor(index)
                                 < topic.replicas().get(index).size())

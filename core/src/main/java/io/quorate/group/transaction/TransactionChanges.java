@@ -138,42 +138,50 @@ public final class TransactionChanges {
                     continue;
                 }
             }
-            if (stillOpen.isPresent() && stillOpen.get().standing() != open.standing()) {
-                failures.add(new Gap(
-                        Gap.Category.FAILED,
-                        Reason.outdated(
-                                TransactionPlan.subject(open),
-                                "its state has changed from " + open.standing() + " to "
-                                        + stillOpen.get().standing() + "; plan again")));
-                continue;
-            }
-            boolean isWriting = false;
-            try {
-                // An open transaction must be the planned one. One that is gone counts as ended only if the leader
-                // knows its producer.
-                if (stillOpen.isPresent() ? differsFromPlanned(stillOpen.get(), open) : !leaderKnowsProducer(open)) {
-                    failures.add(new Gap(
-                            Gap.Category.FAILED,
-                            Reason.outdated(
-                                    TransactionPlan.subject(open),
-                                    "the partition has no such transaction: the plan is for another cluster, or the topic was"
-                                            + " recreated; check bootstrap.servers, and plan again")));
-                    continue;
-                }
-                if (stillOpen.isPresent()) {
-                    OpenTransaction found = stillOpen.get();
-                    isWriting = true;
-                    AdminCalls.writeAndRecheck(() -> abortOrFence(found, fenced), () -> recheck(open));
-                    aborted++;
-                }
+            Optional<Gap> failure = abortIfAsPlanned(open, stillOpen, fenced);
+            if (failure.isPresent()) {
+                failures.add(failure.get());
+            } else {
                 ended.add(open);
-            } catch (KafkaException e) {
-                Subject subject = TransactionPlan.subject(open);
-                failures.add(isWriting ? AdminErrors.writeGap(subject, e) : AdminErrors.gap(subject, e));
+                aborted += stillOpen.isPresent() ? 1 : 0;
             }
         }
         List<Gap> left = ended.size() == plan.ends().size() ? List.of() : failures;
         return new TransactionResult(ended, left, OperationResult.Changed.of(aborted, left));
+    }
+
+    /** Aborts a planned transaction if it is still open. Returns why it does not count as ended. */
+    private Optional<Gap> abortIfAsPlanned(
+            OpenTransaction planned, Optional<OpenTransaction> stillOpen, Set<String> fenced) {
+        if (stillOpen.isPresent() && stillOpen.get().standing() != planned.standing()) {
+            return Optional.of(outdated(
+                    planned,
+                    "its state has changed from " + planned.standing() + " to "
+                            + stillOpen.get().standing() + "; plan again"));
+        }
+        boolean isWriting = false;
+        try {
+            // An open transaction must be the planned one. One that is gone counts as ended only if the leader knows
+            // its producer.
+            if (stillOpen.isPresent() ? differsFromPlanned(stillOpen.get(), planned) : !leaderKnowsProducer(planned)) {
+                return Optional.of(outdated(
+                        planned,
+                        "the partition has no such transaction: the plan is for another cluster, or the topic was"
+                                + " recreated; check bootstrap.servers, and plan again"));
+            }
+            if (stillOpen.isPresent()) {
+                isWriting = true;
+                AdminCalls.writeAndRecheck(() -> abortOrFence(stillOpen.get(), fenced), () -> recheck(planned));
+            }
+            return Optional.empty();
+        } catch (KafkaException e) {
+            Subject subject = TransactionPlan.subject(planned);
+            return Optional.of(isWriting ? AdminErrors.writeGap(subject, e) : AdminErrors.gap(subject, e));
+        }
+    }
+
+    private static Gap outdated(OpenTransaction planned, String message) {
+        return new Gap(Gap.Category.FAILED, Reason.outdated(TransactionPlan.subject(planned), message));
     }
 
     private Optional<OpenTransaction> readAgain(OpenTransaction planned, List<Gap> gaps) {

@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.DescribeProducersResult.PartitionProducerState;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds in each partition the first offset that is not known to be older than a given time.
@@ -47,9 +48,19 @@ final class TimeLookup {
     private final LeaderCalls leaders;
     private final Map<TopicPartition, Long> targetTimes;
     /** The cuts that step 2 has not confirmed. */
-    private final Map<TopicPartition, Long> unconfirmedCuts = new HashMap<>();
+    private final Map<TopicPartition, Cut> unconfirmedCuts = new HashMap<>();
+    /** Kafka's answers that step 3 has accepted with a {@code NOT_ASKED} gap. */
+    private final Map<TopicPartition, Observed<Long>> uncheckedAnswers = new HashMap<>();
 
     private final Map<TopicPartition, Observed<Long>> results = new HashMap<>();
+
+    /**
+     * The cut of one partition.
+     *
+     * @param kafkaAnswer what Kafka's search returned: the cut's offset, or -1 if it found nothing
+     * @param missedNewerRecord whether that search found nothing although the highest timestamp shows a record that is not old
+     */
+    private record Cut(long offset, long logStart, long kafkaAnswer, boolean missedNewerRecord) {}
 
     /**
      * The state of one partition's bisection for its newest old record.
@@ -77,108 +88,110 @@ final class TimeLookup {
      */
     Map<TopicPartition, Observed<Long>> findOffsets(
             Function<Map<TopicPartition, Long>, Map<TopicPartition, Observed<Long>>> readPrecedingTimestamps) {
-        // Step 1. The ends and the highest timestamps are read before the search by time, so that a record which is
-        // written meanwhile does not look like one that the search has covered or missed.
+        askForCuts();
+        Map<TopicPartition, Long> cutOffsets = new HashMap<>();
+        unconfirmedCuts.forEach((partition, cut) -> cutOffsets.put(partition, cut.offset()));
+        var precedingTimestamps = readPrecedingTimestamps.apply(cutOffsets);
+        precedingTimestamps.forEach(this::confirmCutByPrecedingRecord);
+        bisect(chooseSearches(precedingTimestamps));
+        unconfirmedCuts.forEach(this::compareBisectionWithCut);
+        return results;
+    }
+
+    /** Step 1. Each partition gets Kafka's answer as its result, until a later step replaces it. */
+    private void askForCuts() {
+        // The ends and the highest timestamps are read before the search by time, so that a record which is written
+        // meanwhile does not look like one that the search has covered or missed.
         var ends = listOffsetsAndRecordFailures(OffsetQuery.END, targetTimes.keySet());
-        // The highest timestamps and, below, the producers are optional evidence, so their errors are ignored. The
-        // former need Kafka 3.0, and the latter READ on the topic.
+        // The highest timestamps need Kafka 3.0. They are optional evidence, so their errors are ignored.
         var highestTimestamps = leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, ends.keySet(), answer -> answer)
                 .observed(Subject.Partition::new)
                 .orElse(Map.of());
         var kafkaAnswers = listOffsetsAndRecordFailures(OffsetQuery.atTime(this::targetTime), ends.keySet());
-        var starts = listOffsetsAndRecordFailures(OffsetQuery.START, kafkaAnswers.keySet());
-        starts.forEach((partition, start) -> {
-            long kafkaOffset = requireNonNull(kafkaAnswers.get(partition)).offset();
-            long cut = kafkaOffset < 0 ? requireNonNull(ends.get(partition)).offset() : kafkaOffset;
+        listOffsetsAndRecordFailures(OffsetQuery.START, kafkaAnswers.keySet()).forEach((partition, start) -> {
+            long kafkaAnswer = requireNonNull(kafkaAnswers.get(partition)).offset();
+            long cut = kafkaAnswer < 0 ? requireNonNull(ends.get(partition)).offset() : kafkaAnswer;
             var newestRecord = highestTimestamps.getOrDefault(partition, NO_RECORD);
-            results.put(partition, Observed.present(kafkaOffset));
+            results.put(partition, Observed.present(kafkaAnswer));
             // Step 2 without reading a record: the cut needs no check if no record precedes it, or if the record with
             // the highest timestamp is just before it and is old.
             if (cut > start.offset()
                     && !(newestRecord.offset() == cut - 1 && isOld(partition, newestRecord.timestamp()))) {
-                unconfirmedCuts.put(partition, cut);
+                boolean missedNewerRecord = kafkaAnswer < 0 && newestRecord.timestamp() >= targetTime(partition);
+                unconfirmedCuts.put(partition, new Cut(cut, start.offset(), kafkaAnswer, missedNewerRecord));
             }
         });
-        var precedingTimestamps = readPrecedingTimestamps.apply(unconfirmedCuts);
-        // False if Kafka's search found nothing although the highest timestamp shows a record that is not old.
-        Predicate<TopicPartition> searchMissedNoNewerRecord =
-                partition -> requireNonNull(kafkaAnswers.get(partition)).offset() >= 0
-                        || highestTimestamps.getOrDefault(partition, NO_RECORD).timestamp() < targetTime(partition);
-        // Step 2: an old record just before the cut confirms it, unless the search has missed a newer record. That
-        // also saves the search from the start of the log below, which may read remote storage.
-        precedingTimestamps.forEach((partition, precedingTimestamp) -> {
-            if (precedingTimestamp.isComplete()
-                    && isOld(partition, precedingTimestamp.orElse(-1L))
-                    && searchMissedNoNewerRecord.test(partition)) {
-                unconfirmedCuts.remove(partition);
-            }
-        });
+    }
+
+    /** Step 2. A confirmed cut also saves the search from the start of the log, which may read remote storage. */
+    private void confirmCutByPrecedingRecord(TopicPartition partition, Observed<Long> timestamp) {
+        if (timestamp.isComplete() && isOld(partition, timestamp.orElse(-1L))) {
+            unconfirmedCuts.computeIfPresent(partition, (_, cut) -> cut.missedNewerRecord() ? cut : null);
+        }
+    }
+
+    /** Step 3. Returns the bisections that step 4 has to run. */
+    private Map<TopicPartition, Search> chooseSearches(Map<TopicPartition, Observed<Long>> precedingTimestamps) {
+        // The producers need READ on the topic. They are optional evidence, so their errors are ignored.
         var producers = leaders.describeProducers(unconfirmedCuts.keySet())
                 .observed(Subject.Partition::new)
                 .orElse(Map.of());
-        Map<TopicPartition, Search> openSearches = new HashMap<>();
-        Map<TopicPartition, Observed<Long>> uncheckedAnswers = new HashMap<>();
+        Map<TopicPartition, Search> searches = new HashMap<>();
         // For each cut that is still in doubt, a search for time 0 finds the first record that has a timestamp.
-        listOffsetsAndRecordFailures(OffsetQuery.atTime(partition -> 0L), unconfirmedCuts.keySet())
-                .forEach((partition, firstTimestamped) -> {
-                    long kafkaOffset =
-                            requireNonNull(kafkaAnswers.get(partition)).offset();
-                    long start = requireNonNull(starts.get(partition)).offset();
-                    var precedingTimestamp = precedingTimestamps.get(partition);
-                    var producerState = producers.get(partition);
-                    boolean firstIsOld = isOld(partition, firstTimestamped.timestamp());
-                    // If the caller tried to read the preceding record (it has an entry without a NOT_ASKED gap), that
-                    // read decides: there is doubt if the record is not old, or if the read failed. Otherwise (step 3)
-                    // there are two signs of records without timestamps: records precede the cut although the first one
-                    // with a timestamp is not old, or a producer's last write had none.
-                    boolean mayLackTimestamps = (precedingTimestamp != null
-                                    && precedingTimestamp.gaps().stream()
-                                            .noneMatch(gap -> gap.category() == Gap.Category.NOT_ASKED))
-                            ? !isOld(partition, precedingTimestamp.orElse(-1L))
-                            : !firstIsOld
-                                    || (producerState != null
-                                            && producerState.activeProducers().stream()
-                                                    .anyMatch(producer -> producer.lastTimestamp() < 0));
-                    if (!mayLackTimestamps && searchMissedNoNewerRecord.test(partition)) {
-                        if (precedingTimestamp == null) {
-                            // The caller does not check preceding records, so Kafka's answer stands.
-                            return;
-                        }
-                        // The caller wanted the check, but lacks the settings or the ACL for it. The bisection may
-                        // still confirm the cut. If it does not, Kafka's answer is returned with the NOT_ASKED gap.
-                        uncheckedAnswers.put(partition, Observed.of(kafkaOffset, precedingTimestamp.gaps()));
-                    }
-                    if (firstTimestamped.offset() < 0 && kafkaOffset < 0) {
-                        // Neither search found a record with a timestamp, so the age of the whole log is unknown.
-                        results.put(partition, unknownAgeFrom(partition, start, Gap.Category.UNSUPPORTED));
-                    } else {
-                        // Step 4, starting from the first record with a timestamp. If that record is not old, the range
-                        // is empty and the result is the log's start.
-                        long lowTime = firstIsOld ? firstTimestamped.timestamp() : targetTime(partition);
-                        openSearches.put(
-                                partition,
-                                new Search(
-                                        lowTime,
-                                        targetTime(partition),
-                                        firstIsOld ? firstTimestamped.offset() + 1 : start));
-                    }
-                });
-        bisect(openSearches);
-        // A partial result now holds the offset from which the age is unknown. If that offset has reached the cut, the
-        // cut is confirmed after all. If not, the partial result stays, unless the only doubt was that the caller lacks
-        // the settings or the ACL to read the preceding record: then Kafka's answer is returned with that gap.
-        unconfirmedCuts.forEach((partition, cut) -> {
-            if (results.get(partition) instanceof Observed.Partial<Long> partialResult) {
-                var confirmed = Observed.present(
-                        requireNonNull(kafkaAnswers.get(partition)).offset());
-                results.put(
-                        partition,
-                        partialResult.orElse(-1L) >= cut
-                                ? confirmed
-                                : uncheckedAnswers.getOrDefault(partition, partialResult));
+        var firstTimestampedRecords =
+                listOffsetsAndRecordFailures(OffsetQuery.atTime(_ -> 0L), unconfirmedCuts.keySet());
+        firstTimestampedRecords.forEach((partition, first) -> {
+            Cut cut = requireNonNull(unconfirmedCuts.get(partition));
+            var preceding = precedingTimestamps.get(partition);
+            boolean firstIsOld = isOld(partition, first.timestamp());
+            // If the caller tried to read the preceding record, that read decides: there is doubt if the record is not
+            // old, or if the read failed. Otherwise there are two signs of records without timestamps: records precede
+            // the cut although the first one with a timestamp is not old, or a producer's last write had none.
+            boolean mayLackTimestamps = (preceding != null && wasAttempted(preceding))
+                    ? !isOld(partition, preceding.orElse(-1L))
+                    : !firstIsOld || hasWriteWithoutTimestamp(producers.get(partition));
+            if (!mayLackTimestamps && !cut.missedNewerRecord()) {
+                if (preceding == null) {
+                    // The caller does not check preceding records, so Kafka's answer stands.
+                    return;
+                }
+                // The caller wanted the check, but lacks the settings or the ACL for it. The bisection may still
+                // confirm the cut.
+                uncheckedAnswers.put(partition, Observed.of(cut.kafkaAnswer(), preceding.gaps()));
+            }
+            if (first.offset() < 0 && cut.kafkaAnswer() < 0) {
+                // Neither search found a record with a timestamp, so the age of the whole log is unknown.
+                results.put(partition, unknownAgeFrom(partition, cut.logStart(), Gap.Category.UNSUPPORTED));
+            } else if (firstIsOld) {
+                searches.put(partition, new Search(first.timestamp(), targetTime(partition), first.offset() + 1));
+            } else {
+                // There is no old record to start from, so the range is empty and the result is the log's start.
+                searches.put(partition, new Search(targetTime(partition), targetTime(partition), cut.logStart()));
             }
         });
-        return results;
+        return searches;
+    }
+
+    private static boolean wasAttempted(Observed<Long> read) {
+        return read.gaps().stream().noneMatch(gap -> gap.category() == Gap.Category.NOT_ASKED);
+    }
+
+    private static boolean hasWriteWithoutTimestamp(@Nullable PartitionProducerState state) {
+        return state != null && state.activeProducers().stream().anyMatch(producer -> producer.lastTimestamp() < 0);
+    }
+
+    /**
+     * After the bisection, a partial result holds the offset from which the age is unknown. If that offset has reached the cut, the cut is
+     * confirmed after all. If not, the partial result stays, unless step 3 has accepted Kafka's answer with a gap.
+     */
+    private void compareBisectionWithCut(TopicPartition partition, Cut cut) {
+        if (results.get(partition) instanceof Observed.Partial<Long> bisected) {
+            results.put(
+                    partition,
+                    bisected.orElse(-1L) >= cut.offset()
+                            ? Observed.present(cut.kafkaAnswer())
+                            : uncheckedAnswers.getOrDefault(partition, bisected));
+        }
     }
 
     private boolean isOld(TopicPartition partition, long timestamp) {

@@ -173,19 +173,7 @@ final class DeletionReader {
                         DeletionReader::logSubject,
                         (partition, end) ->
                                 cuts.add(new Cut(partition, end, Objects.requireNonNull(starts.get(partition)), end))));
-        List<TopicPartition> nonEmptyPartitions = cuts.stream()
-                .filter(cut -> cut.deleted() > 0)
-                .map(Cut::partition)
-                .toList();
-        Map<TopicPartition, Long> highestTimestamps = new TreeMap<>(ByPartition.ORDER);
-        gaps.addAll(
-                leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, nonEmptyPartitions, ListOffsetsResultInfo::timestamp)
-                        .forEachValueCollectingGaps(
-                                partition -> new Subject.Part("last write", "to", new Subject.Partition(partition)),
-                                highestTimestamps::put));
-        // Kafka reports -1 where it finds no timestamp. That suggests a hidden record only below min ISR; elsewhere
-        // the records may have no timestamps, or be in remote storage.
-        highestTimestamps.entrySet().removeIf(highest -> highest.getValue() < 0 && !mayBeBelowMinIsr(highest.getKey()));
+        Map<TopicPartition, Long> highestTimestamps = readHighestTimestamps(cuts, gaps);
         Observed<Map<String, ConsumerGroup>> groups = topics.isEmpty() ? Observed.present(Map.of()) : readGroups();
         Observed<List<AffectedGroup>> affected = DeletionRules.affected(cuts, groups);
         gaps.addAll(affected.gaps());
@@ -223,6 +211,24 @@ final class DeletionReader {
                         .max(Long::compare)
                         .map(Instant::ofEpochMilli),
                 now);
+    }
+
+    /** Reads the highest timestamp of each log that has records, and adds the failed reads to {@code gaps}. */
+    private Map<TopicPartition, Long> readHighestTimestamps(List<Cut> cuts, List<Gap> gaps) {
+        List<TopicPartition> nonEmptyPartitions = cuts.stream()
+                .filter(cut -> cut.deleted() > 0)
+                .map(Cut::partition)
+                .toList();
+        Map<TopicPartition, Long> highestTimestamps = new TreeMap<>(ByPartition.ORDER);
+        gaps.addAll(
+                leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, nonEmptyPartitions, ListOffsetsResultInfo::timestamp)
+                        .forEachValueCollectingGaps(
+                                partition -> new Subject.Part("last write", "to", new Subject.Partition(partition)),
+                                highestTimestamps::put));
+        // Kafka reports -1 where it finds no timestamp. That suggests a hidden record only below min ISR; elsewhere
+        // the records may have no timestamps, or be in remote storage.
+        highestTimestamps.entrySet().removeIf(highest -> highest.getValue() < 0 && !mayBeBelowMinIsr(highest.getKey()));
+        return highestTimestamps;
     }
 
     private boolean mayBeBelowMinIsr(TopicPartition partition) {

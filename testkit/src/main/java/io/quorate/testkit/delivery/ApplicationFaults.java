@@ -233,24 +233,7 @@ final class ApplicationFaults {
      */
     private Map<String, Map<TopicPartition, OffsetAndMetadata>> awaitRewindTargets(boolean selected)
             throws InterruptedException {
-        Map<String, Integer> sizes = groups.sizes();
-        // A consumer that assigns its partitions itself is no member of the group for which it commits.
-        Set<String> candidates = new TreeSet<>(sizes.keySet());
-        if (cluster.isOwn()) {
-            run.footprint().describeGroups().stream()
-                    .filter(Group::isSimple)
-                    .forEach(group -> candidates.add(group.groupId()));
-        }
-        if (!anyRestartsByHooks()) {
-            // A group that had members before the process started is not rewound. If it has grown since, the
-            // application is taken to have joined it, which leaves a gap.
-            run.supervisor().earlierGroups().forEach((group, size) -> {
-                if (candidates.remove(group) && sizes.getOrDefault(group, 0) > size) {
-                    addLostCommitGaps(
-                            Set.of(group), "it had members before the process started; stop the other instance");
-                }
-            });
-        }
+        Set<String> candidates = findRewindCandidates();
         Map<String, Map<TopicPartition, OffsetAndMetadata>> rewindTargets = new TreeMap<>();
         // Wait for a first commit, but only from groups that can be expected to make one. Those still without one are
         // judged at the end of the run.
@@ -296,6 +279,29 @@ final class ApplicationFaults {
                                 .size()
                         == rewindTargets.size());
         return rewindTargets;
+    }
+
+    /** Returns the groups that may be the application's own. */
+    private Set<String> findRewindCandidates() throws InterruptedException {
+        Map<String, Integer> sizes = groups.sizes();
+        // A consumer that assigns its partitions itself is no member of the group for which it commits.
+        Set<String> candidates = new TreeSet<>(sizes.keySet());
+        if (cluster.isOwn()) {
+            run.footprint().describeGroups().stream()
+                    .filter(Group::isSimple)
+                    .forEach(group -> candidates.add(group.groupId()));
+        }
+        if (!anyRestartsByHooks()) {
+            // A group that had members before the process started is not rewound. If it has grown since, the
+            // application is taken to have joined it, which leaves a gap.
+            run.supervisor().earlierGroups().forEach((group, size) -> {
+                if (candidates.remove(group) && sizes.getOrDefault(group, 0) > size) {
+                    addLostCommitGaps(
+                            Set.of(group), "it had members before the process started; stop the other instance");
+                }
+            });
+        }
+        return candidates;
     }
 
     /** Whether a group reads a topic that was written before the first fault. A group that only waits for retries may never commit. */

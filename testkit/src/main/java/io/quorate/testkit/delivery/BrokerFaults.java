@@ -196,6 +196,17 @@ final class BrokerFaults {
         }
         Liveness liveness = new Liveness(
                 run, run.subjects().stream().filter(Subject::isProcess).toList());
+        killAndRaiseMinIsr(broker, replicated, raisedMinIsrByTopic);
+        run.awaitCluster();
+        liveness.restartIfStoppedOrTimedOut("writes below min ISR");
+        return "killed broker " + broker + ", which left " + Outage.describeBelowMinIsr(hosted) + " for at least "
+                + Texts.seconds(run.faultDuration());
+    }
+
+    /** Injects the fault, holds it for its duration, and undoes it. */
+    private void killAndRaiseMinIsr(
+            int broker, List<Partition> replicated, Map<String, Map<String, String>> raisedMinIsrByTopic)
+            throws InterruptedException {
         try {
             Fault killed = run.faults().kill(Target.node(broker));
             if (canBeFenced(broker)) {
@@ -222,10 +233,6 @@ final class BrokerFaults {
         } finally {
             run.faults().undo();
         }
-        run.awaitCluster();
-        liveness.restartIfStoppedOrTimedOut("writes below min ISR");
-        return "killed broker " + broker + ", which left " + Outage.describeBelowMinIsr(hosted) + " for at least "
-                + Texts.seconds(run.faultDuration());
     }
 
     /** The replicas whose loss takes a partition below min ISR or offline. Only the controller can shrink an ISR. */
