@@ -3,7 +3,7 @@ package io.quorate;
 
 import io.quorate.client.ClientConfigFile;
 import io.quorate.client.ConfiguredClient;
-import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.connection.ClientSettings;
 import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.TextFile;
 import java.io.IOException;

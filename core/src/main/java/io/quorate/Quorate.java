@@ -19,7 +19,7 @@ import io.quorate.group.transaction.TransactionChanges;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthCheck;
 import io.quorate.health.HealthPolicy;
-import io.quorate.internal.admin.BrokerCertificates;
+import io.quorate.internal.connection.BrokerCertificates;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.unit.Durations;

@@ -3,8 +3,8 @@ package io.quorate;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.internal.admin.ClientContext;
-import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.connection.ClientContext;
+import io.quorate.internal.connection.ClientSettings;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.unit.Durations;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.client.internal.ApplicationSettings;
 import io.quorate.internal.file.TextFile;
-import io.quorate.internal.settings.ApplicationSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

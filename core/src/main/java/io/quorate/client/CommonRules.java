@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.admin.BootstrapAddresses;
 import io.quorate.internal.config.KeySuggestion;
+import io.quorate.internal.connection.BootstrapAddresses;
 import io.quorate.internal.text.Hosts;
 import java.util.ArrayList;
 import java.util.HashSet;

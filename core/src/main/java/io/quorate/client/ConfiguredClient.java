@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.settings.BuildTokens;
+import io.quorate.client.internal.BuildTokens;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

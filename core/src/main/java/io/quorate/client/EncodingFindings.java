@@ -5,10 +5,10 @@ import static io.quorate.internal.file.Misreading.AS_ISO_8859_1;
 import static io.quorate.internal.file.Misreading.AS_UTF_8;
 import static io.quorate.internal.file.Misreading.BYTE_ORDER_MARK;
 
+import io.quorate.client.internal.ApplicationSettings;
+import io.quorate.client.internal.SavedProperties;
 import io.quorate.internal.file.Misreading;
 import io.quorate.internal.file.PropertiesEntry;
-import io.quorate.internal.settings.ApplicationSettings;
-import io.quorate.internal.settings.SavedProperties;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,8 +2,8 @@
 package io.quorate.client;
 
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.admin.BootstrapAddresses;
 import io.quorate.internal.client.EventHubs;
+import io.quorate.internal.connection.BootstrapAddresses;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

@@ -2,8 +2,8 @@
 package io.quorate.client;
 
 import io.quorate.client.FileOmissions.UnreadSource;
-import io.quorate.internal.settings.ApplicationSettings;
-import io.quorate.internal.settings.ApplicationSettings.Filled;
+import io.quorate.client.internal.ApplicationSettings;
+import io.quorate.client.internal.ApplicationSettings.Filled;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

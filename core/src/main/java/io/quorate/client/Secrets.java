@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.admin.ClientFailures;
 import io.quorate.internal.config.Redaction;
 import io.quorate.internal.config.SecretKeys;
+import io.quorate.internal.connection.ClientFailures;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -2,10 +2,10 @@
 package io.quorate.client;
 
 import io.quorate.client.SpringNames.Field;
-import io.quorate.internal.settings.ApplicationSettings;
-import io.quorate.internal.settings.ApplicationSettings.Filled;
-import io.quorate.internal.settings.BuildTokens;
-import io.quorate.internal.settings.WrittenSetting;
+import io.quorate.client.internal.ApplicationSettings;
+import io.quorate.client.internal.ApplicationSettings.Filled;
+import io.quorate.client.internal.BuildTokens;
+import io.quorate.client.internal.WrittenSetting;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;

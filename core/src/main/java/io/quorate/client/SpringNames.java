@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.settings.SettingName;
+import io.quorate.client.internal.SettingName;
 import io.quorate.internal.text.NearestName;
 import java.util.Comparator;
 import java.util.EnumMap;

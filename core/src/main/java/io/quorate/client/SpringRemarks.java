@@ -2,9 +2,9 @@
 package io.quorate.client;
 
 import io.quorate.client.FileOmissions.UnreadSource;
+import io.quorate.client.internal.ApplicationSettings;
+import io.quorate.client.internal.WrittenSetting;
 import io.quorate.internal.config.KeySuggestion;
-import io.quorate.internal.settings.ApplicationSettings;
-import io.quorate.internal.settings.WrittenSetting;
 import io.quorate.internal.text.NearestName;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.settings.ApplicationSettings;
-import io.quorate.internal.settings.ApplicationSettings.Filled;
-import io.quorate.internal.settings.BuildTokens;
-import io.quorate.internal.settings.WrittenSetting;
+import io.quorate.client.internal.ApplicationSettings;
+import io.quorate.client.internal.ApplicationSettings.Filled;
+import io.quorate.client.internal.BuildTokens;
+import io.quorate.client.internal.WrittenSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.settings.ApplicationSettings;
+import io.quorate.client.internal.ApplicationSettings;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
-import io.quorate.internal.admin.ClientContext;
+import io.quorate.internal.connection.ClientContext;
+import io.quorate.internal.connection.ConnectionProbe;
+import io.quorate.internal.connection.ProbeReport;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Lines;
@@ -60,19 +62,13 @@ public final class ConnectionDiagnosis implements OperationResult {
     private final String remedy;
     private final boolean definite;
 
-    ConnectionDiagnosis(
-            List<String> passed,
-            List<String> warnings,
-            @Nullable ConnectionProblem problem,
-            String summary,
-            String remedy,
-            boolean definite) {
-        this.definite = definite;
-        this.passed = List.copyOf(passed);
-        this.warnings = List.copyOf(warnings);
-        this.problem = problem;
-        this.summary = summary;
-        this.remedy = remedy;
+    ConnectionDiagnosis(ProbeReport report) {
+        this.passed = report.passed();
+        this.warnings = report.warnings();
+        this.problem = report.problem();
+        this.summary = report.summary();
+        this.remedy = report.remedy();
+        this.definite = report.definite();
     }
 
     /**
@@ -106,16 +102,16 @@ public final class ConnectionDiagnosis implements OperationResult {
     public static ConnectionDiagnosis of(Map<String, ?> settings, Duration timeout) {
         Duration patience = Durations.requirePositive("timeout", timeout);
         try {
-            return ClientContext.of(settings)
-                    .withClassLoader(() -> new ConnectionProbe(patience, InetAddress::getAllByName).run(settings));
+            return new ConnectionDiagnosis(ClientContext.of(settings)
+                    .withClassLoader(() -> new ConnectionProbe(patience, InetAddress::getAllByName).run(settings)));
         } catch (LinkageError e) {
-            return new ConnectionDiagnosis(
+            return new ConnectionDiagnosis(new ProbeReport(
                     List.of(),
                     List.of(),
                     ConnectionProblem.UNDETERMINED,
                     "The diagnosis does not work with this release of kafka-clients: " + e,
                     "Read the client's own error and log, or use a newer release of Quorate.",
-                    false);
+                    false));
         }
     }
 

@@ -12,6 +12,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ClusterCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.connection.ApiVersionsExchange;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

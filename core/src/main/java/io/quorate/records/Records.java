@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.admin.ClientSettings;
-import io.quorate.internal.admin.RecordSource;
+import io.quorate.internal.connection.ClientSettings;
+import io.quorate.internal.connection.RecordSource;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.result.OperationFailedException;
 import java.util.ArrayList;

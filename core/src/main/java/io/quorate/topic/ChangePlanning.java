@@ -6,6 +6,7 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.planning.MissingConsents;
 import io.quorate.internal.planning.Rejections;
+import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;

@@ -9,6 +9,8 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.risk.ConfigRisk;
+import io.quorate.internal.risk.ReplicaDefaults;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -8,6 +8,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.DriftText;
+import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -9,6 +9,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.problem.Subject;
 import io.quorate.result.Consent;
 import java.util.HashMap;

@@ -307,10 +307,10 @@ public final class TopicChanges extends AbstractPlan {
                 .filter(TopicStep.GrowPartitions.class::isInstance)
                 .flatMap(step -> basis.streamsWarning(step.topic()).stream());
         Stream<String> compaction = steps.stream()
+                .filter(TopicStep.AlterConfigs.class::isInstance)
+                .map(TopicStep.AlterConfigs.class::cast)
                 .flatMap(step ->
-                        ConfigRules.cleanupPolicyWarning(step)
-                                .map(warning -> "topic " + step.topic() + ": " + warning)
-                                .stream());
+                        step.cleanupPolicyWarning().map(warning -> "topic " + step.topic() + ": " + warning).stream());
         return Stream.<Finding>concat(
                         Finding.of(List.of(), Stream.concat(streams, compaction).toList()).stream(), leftOut.stream())
                 .toList();

@@ -2,8 +2,10 @@
 package io.quorate.topic;
 
 import io.quorate.internal.config.EffectiveConfigs;
+import io.quorate.internal.risk.ConfigRules;
 import io.quorate.internal.text.Text;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,9 +152,18 @@ public sealed interface TopicStep {
                             .append(inherits(key))
                             .append(','));
             return Text.printable(text.substring(0, text.length() - 1)
-                    + ConfigRules.cleanupPolicyWarning(this)
+                    + cleanupPolicyWarning()
                             .map(warning -> "; warning: " + warning)
                             .orElse(""));
+        }
+
+        /** Returns the warning about a change of cleanup.policy, as far as the values that this step records show one. */
+        Optional<String> cleanupPolicyWarning() {
+            Map<String, String> after = new HashMap<>(before);
+            after.putAll(set);
+            removed.forEach(
+                    key -> after.compute(key, (_, _) -> describeDefaults(key).orElse(null)));
+            return ConfigRules.cleanupPolicyWarning(EffectiveConfigs.of(before), EffectiveConfigs.of(after));
         }
 
         /** Names every default if brokers differ, because the change may shorten the retention on only one of them. */

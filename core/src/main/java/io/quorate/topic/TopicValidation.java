@@ -10,6 +10,7 @@ import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.ThrottleKeys;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.internal.topic.InternalTopics;
 import io.quorate.internal.topic.StreamsApplications;
 import io.quorate.problem.Reason;

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.health.HealthCheck;
 import io.quorate.health.HealthPolicy;
+import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.observe.ClusterConditions;
-import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;

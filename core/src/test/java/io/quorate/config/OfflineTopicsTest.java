@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
-import io.quorate.topic.ConfigRisk;
+import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;

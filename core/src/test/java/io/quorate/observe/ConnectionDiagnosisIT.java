@@ -29,6 +29,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
+import io.quorate.internal.connection.ConnectionProbe;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import java.io.IOException;
@@ -363,7 +364,7 @@ class ConnectionDiagnosisIT {
     }
 
     private static ConnectionDiagnosis diagnose(Map<String, Object> settings) {
-        return new ConnectionProbe(PATIENT, ConnectionDiagnosisIT::resolve).run(settings);
+        return new ConnectionDiagnosis(new ConnectionProbe(PATIENT, ConnectionDiagnosisIT::resolve).run(settings));
     }
 
     private static InetAddress[] resolve(String host) throws UnknownHostException {

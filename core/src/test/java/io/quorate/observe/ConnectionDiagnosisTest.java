@@ -8,6 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.monitor.HealthMonitor;
+import io.quorate.internal.connection.ConnectionProbe;
 import io.quorate.internal.connection.Diagnoses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,39 +32,14 @@ class ConnectionDiagnosisTest {
     void aMalformedAddressIsNeitherContactedNorQuoted() {
         for (String servers :
                 List.of("", "host", "host:99999", "alice:s3cret@host:9092", "alice:s3cret:9092", "a:1,s3cret")) {
-            ConnectionDiagnosis diagnosis = new ConnectionProbe(Duration.ofSeconds(5), host -> {
+            ConnectionDiagnosis diagnosis = new ConnectionDiagnosis(new ConnectionProbe(Duration.ofSeconds(5), host -> {
                         throw new AssertionError("Looked up " + host);
                     })
-                    .run(Map.of(SERVERS, servers));
+                    .run(Map.of(SERVERS, servers)));
 
             assertThat(diagnosis.problem()).as(servers).contains(ConnectionProblem.INVALID_SETTINGS);
             assertThat(diagnosis.toJson()).contains(SERVERS).doesNotContain("s3cret");
         }
-    }
-
-    @Test
-    void secretsAreRemovedFromTheErrorsOfPlugins() throws Exception {
-        ProbeSettings settings = new ProbeSettings(Map.of(
-                "sasl.jaas.config", "Module required key=\"one \\\" s3cret\";", "ssl.key.password", "two-s3cret"));
-
-        assertThat(settings.reason(new IllegalStateException("one \" s3cret\ntwo-s3cret at https://a:s3cret@host")))
-                .isEqualTo("[hidden] [hidden] at https://host.");
-    }
-
-    @Test
-    void theLoginOfLibrdkafkaIsTranslated() throws Exception {
-        ProbeSettings settings = new ProbeSettings(Map.of(
-                "security.protocol", "SASL_PLAINTEXT",
-                "sasl.mechanism", "PLAIN",
-                "sasl.username", "alice",
-                "sasl.password", "s3cret"));
-
-        assertThatThrownBy(settings::login).isInstanceOfSatisfying(ConnectionFailure.class, failure -> {
-            assertThat(failure.problem).isEqualTo(ConnectionProblem.SASL_REQUIRED);
-            assertThat(failure.symptom + failure.remedy)
-                    .contains("ignore librdkafka's sasl.username", "sasl.jaas.config=" + ManyListeners.PLAIN)
-                    .doesNotContain("s3cret");
-        });
     }
 
     @Test

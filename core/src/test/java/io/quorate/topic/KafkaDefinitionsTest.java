@@ -9,6 +9,8 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.risk.ConfigRisk;
+import io.quorate.internal.risk.ConfigRules;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import java.lang.reflect.InvocationTargetException;
 import java.net.MalformedURLException;
@@ -135,14 +137,14 @@ class KafkaDefinitionsTest {
 
     @Test
     void everyTopicConfigIsAMinimumOrTuningOrKnownToMatterToApplications() {
-        assertThat(ConfigRules.MINIMUMS)
-                .containsAll(ConfigRules.OF_COMPACTION)
+        assertThat(Harm.MINIMUMS)
+                .containsAll(Harm.OF_COMPACTION)
                 .allMatch(key -> ConfigType.of(key) == ConfigType.INTEGER)
-                .noneMatch(ConfigRules.TUNING.asMatchPredicate());
+                .noneMatch(Harm.TUNING.asMatchPredicate());
         assertThat(ConfigType.knownKeys())
-                .filteredOn(key -> !ConfigRules.MINIMUMS.contains(key)
-                        && !ConfigRules.TUNING.matcher(key).matches())
-                .as("a difference stops a start-up, unless the config is in ConfigRules.MINIMUMS or TUNING")
+                .filteredOn(key -> !Harm.MINIMUMS.contains(key)
+                        && !Harm.TUNING.matcher(key).matches())
+                .as("a difference stops a start-up, unless the config is in Harm.MINIMUMS or TUNING")
                 .containsExactlyInAnyOrder(
                         "cleanup.policy",
                         "errors.deadletterqueue.group.enable",

@@ -4,6 +4,7 @@ package io.quorate.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.risk.ConfigRisk;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -43,6 +43,7 @@ public final class Floors {
         "io.quorate.availability..",
         "io.quorate.health",
         "io.quorate.topic",
+        "io.quorate.internal.risk",
         "io.quorate.access",
         "io.quorate.policy",
         "io.quorate.deploy..",
@@ -103,7 +104,11 @@ public final class Floors {
             // orElseThrow() throws a released exception that holds gaps.
             .ignoreDependency("io.quorate.cluster.Observed", "io.quorate.error.ClusterReadException")
             // Every plan lists consents, and the manual imports their Risk from the package of topics.
-            .ignoreDependency(resideInAPackage("io.quorate.result"), name("io.quorate.topic.Risk"))
+            .ignoreDependency(
+                    resideInAnyPackage("io.quorate.result", "io.quorate.internal.risk"), name("io.quorate.topic.Risk"))
+            // The manual imports the diagnosis of a connection from the package of observers.
+            .ignoreDependency(
+                    resideInAPackage("io.quorate.internal.connection"), resideInAPackage("io.quorate.observe"))
             .allowEmptyShould(true);
 
     @ArchTest
@@ -137,7 +142,11 @@ public final class Floors {
     @ArchTest
     static final ArchRule ONLY_THE_CALL_LAYER_CALLS_ADMIN = noClasses()
             .that()
-            .resideOutsideOfPackages("io.quorate.internal.admin", "io.quorate.testkit..", "io.quorate.examples..")
+            .resideOutsideOfPackages(
+                    "io.quorate.internal.admin",
+                    "io.quorate.internal.connection",
+                    "io.quorate.testkit..",
+                    "io.quorate.examples..")
             .should()
             .accessTargetWhere(DescribedPredicate.describe(
                     "it is a request of Admin",
@@ -154,7 +163,7 @@ public final class Floors {
             .that()
             .resideOutsideOfPackages("io.quorate.testkit..", "io.quorate.examples..")
             .and()
-            .haveNameNotMatching("io\\.quorate\\.internal\\.admin\\.KafkaClients(\\$.*)?")
+            .haveNameNotMatching("io\\.quorate\\.internal\\.connection\\.KafkaClients(\\$.*)?")
             .should()
             .accessTargetWhere(DescribedPredicate.describe(
                     "it creates a Kafka client",
@@ -173,7 +182,8 @@ public final class Floors {
     @ArchTest
     static final ArchRule ONLY_THE_CALL_LAYER_CLASSIFIES_ERRORS = classes()
             .that()
-            .resideOutsideOfPackages("io.quorate.internal.admin", "io.quorate.testkit..")
+            .resideOutsideOfPackages(
+                    "io.quorate.internal.admin", "io.quorate.internal.connection", "io.quorate.testkit..")
             .should(notTestForGeneralKafkaErrors())
             .because("AdminErrors decides what an error means")
             .allowEmptyShould(true);

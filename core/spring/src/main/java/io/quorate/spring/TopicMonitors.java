@@ -6,7 +6,7 @@ import io.quorate.health.TopicReadiness;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.health.monitor.HealthMonitorBuilder;
 import io.quorate.health.monitor.MonitorCounters;
-import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.connection.ClientSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

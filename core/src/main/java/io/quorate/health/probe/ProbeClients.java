@@ -2,9 +2,9 @@
 package io.quorate.health.probe;
 
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.admin.ClientSettings;
-import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.client.Consumers;
+import io.quorate.internal.connection.ClientSettings;
+import io.quorate.internal.connection.KafkaClients;
 import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import java.nio.ByteBuffer;

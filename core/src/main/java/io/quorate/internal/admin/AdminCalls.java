@@ -120,19 +120,19 @@ public final class AdminCalls {
     }
 
     /**
-     * Adds the {@linkplain ClientContext#explain(KafkaException) diagnosis} of this connection to an error that did not pass through
+     * Adds the {@linkplain LibraryConnection#explain diagnosis} of this connection to an error that did not pass through
      * {@link Replies}: one inside a successful result, or one of a producer or consumer. With an application's own client, the error stays
      * as it is.
      */
     public KafkaException explain(KafkaException error) {
-        return AdminConnection.of(admin)
-                .map(connection -> connection.context.explain(error, diagnosisWait(callTimeout, overallDeadline)))
+        return LibraryConnection.of(admin)
+                .map(connection -> connection.explain(error, diagnosisWait(callTimeout, overallDeadline)))
                 .orElse(error);
     }
 
     /** How long a failed call waits for a diagnosis: half its timeout, at most five seconds, and not beyond the overall deadline. */
     static Duration diagnosisWait(Duration timeout, Deadline overallDeadline) {
-        return overallDeadline.cap(Collections.min(List.of(ClientContext.DIAGNOSIS_WAIT, timeout.dividedBy(2))));
+        return overallDeadline.cap(Collections.min(List.of(LibraryConnection.DIAGNOSIS_WAIT, timeout.dividedBy(2))));
     }
 
     public ClusterCalls cluster() {
@@ -281,7 +281,7 @@ public final class AdminCalls {
                 callTimeout,
                 new ReadRetry(admin, callTimeout, retriesReads, overallDeadline),
                 overallDeadline,
-                AdminConnection.of(admin));
+                LibraryConnection.of(admin));
     }
 
     <V> Reply<V> read(Call<String, V> call) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
@@ -56,7 +57,14 @@ import org.apache.kafka.common.resource.ResourceType;
  * marks a missing topic as retriable, and also a timeout, after which a write may have been applied.
  */
 public final class AdminErrors {
+    private static final int MAX_CAUSES = 20;
+
     private AdminErrors() {}
+
+    /** The error and its causes, from the outermost. Their number is limited, because causes may form a cycle. */
+    public static Stream<Throwable> causeChain(Throwable error) {
+        return Stream.iterate(error, link -> link != null, Throwable::getCause).limit(MAX_CAUSES);
+    }
 
     /** What an error means for the caller. */
     public enum Kind {
@@ -144,7 +152,7 @@ public final class AdminErrors {
     public static boolean isFailedLogin(Throwable error) {
         // A client whose login module gets no token or ticket cannot even be created.
         return unwrap(error) instanceof AuthenticationException
-                || ClientFailures.causeChain(error).anyMatch(LoginException.class::isInstance);
+                || causeChain(error).anyMatch(LoginException.class::isInstance);
     }
 
     /** Whether a call ran out of time. Unlike {@link Kind#OUTCOME_UNKNOWN}, this does not include a lost connection. */
@@ -161,20 +169,23 @@ public final class AdminErrors {
      * example because it has the wrong protocol. A failed login from that method does not have this mark.
      */
     public static boolean isDefinite(Throwable error) {
-        return ClientFailures.causeChain(error).anyMatch(Definite.class::isInstance);
+        return causeChain(error).anyMatch(Definite.class::isInstance);
     }
 
     /**
      * The error for a call that is ended early by a definite diagnosis. It has the type that Kafka's client would have ended with: a failed
      * login, or else a timeout.
+     *
+     * @param kafkaError makes, from a message, an exception of the type with which Kafka's client fails for this fault
      */
-    static KafkaException errorForDefiniteFault(Diagnoser.Fault fault) {
-        String message = fault.diagnosis().addTo("Gave up connecting.");
+    public static KafkaException errorForDefiniteFault(
+            Gap.Diagnosis diagnosis, Function<String, Throwable> kafkaError) {
+        String message = diagnosis.addTo("Gave up connecting.");
         return DiagnosisMark.addTo(
-                fault.error().apply(message) instanceof AuthenticationException login
+                kafkaError.apply(message) instanceof AuthenticationException login
                         ? login
                         : new TimeoutException(message, new Definite()),
-                fault.diagnosis());
+                diagnosis);
     }
 
     /** The cause that marks a timeout for {@link #isDefinite}. */
@@ -187,8 +198,8 @@ public final class AdminErrors {
     }
 
     /** The error for a call that was not sent, because no bootstrap server has passed the check. */
-    static KafkaException errorForFailedCheck(BootstrapCheck check) {
-        return new TimeoutException(check.describeFailure(), new NotSent());
+    public static KafkaException errorForFailedCheck(String failure) {
+        return new TimeoutException(failure, new NotSent());
     }
 
     /** The cause that marks the error of {@link #errorForFailedCheck}. */
@@ -349,7 +360,7 @@ public final class AdminErrors {
     private static boolean reachedNoCoordinator(Throwable error) {
         String message = String.valueOf(error.getMessage());
         return isDefinite(error)
-                || ClientFailures.causeChain(error).anyMatch(NotSent.class::isInstance)
+                || causeChain(error).anyMatch(NotSent.class::isInstance)
                 || (message.contains("FIND_COORDINATOR")
                         && DiagnosisMark.find(error).isPresent());
     }

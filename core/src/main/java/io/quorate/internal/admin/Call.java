@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * chained setters, which change this object, and pass it to {@link AdminCalls}. {@link Replies}, {@link ReadRetry} and
  * {@link ZooKeeperGuard} then act on the description.
  */
-final class Call<K, V> {
+public final class Call<K, V> {
     /** A controller writes at most 10,000 records for a request. Half leaves room for records that it adds itself. */
     private static final int MAX_RECORDS = 5_000;
 
@@ -219,7 +219,7 @@ final class Call<K, V> {
     }
 
     /** Returns the futures in the order of the keys. */
-    List<KafkaFuture<V>> send(List<K> keys, Duration timeout) {
+    public List<KafkaFuture<V>> send(List<K> keys, Duration timeout) {
         Futures<K, V> futures = sender.send(keys, (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE));
         return keys.stream().map(key -> requireNonNull(futures.of(key), name)).toList();
     }

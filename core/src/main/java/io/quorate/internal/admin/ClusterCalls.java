@@ -146,7 +146,7 @@ public final class ClusterCalls {
      * Sends the cheapest request that this kafka-clients can address to one broker, to find out whether the broker responds. Callers count
      * an error that is not transient, such as a denial, as a response.
      */
-    Reply<?> ping(int brokerId) {
+    public Reply<?> ping(int brokerId) {
         return ClientFeature.NODE_FEATURES.isAvailable()
                 ? describeFeatures(brokerId)
                 : calls.configs().describe(ConfigCalls.brokerResource(brokerId));

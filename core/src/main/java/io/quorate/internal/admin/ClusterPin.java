@@ -2,7 +2,6 @@
 package io.quorate.internal.admin;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.Admin;
@@ -15,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * balancer can lead the clients to another cluster with the same topics and broker ids. Thread-safe.
  *
  * <p>The other cluster counts as an outage of the pinned one: calls fail with a timeout that names both ids, so a run waits, and goes on
- * if its cluster returns. {@link ClusterCalls#describe} refuses another cluster's response, {@link ClusterIdGuard} holds back the requests
- * of the library's {@code Admin} clients, and {@link PinningSerializer} those of its producers.
+ * if its cluster returns. {@link ClusterCalls#describe} refuses another cluster's response, {@code ClusterIdGuard} holds back the requests
+ * of the library's {@code Admin} clients, and {@code PinningSerializer} those of its producers.
  */
 public final class ClusterPin implements AutoCloseable {
     /** Pins nothing. For a run that has no Kafka clients. */
@@ -25,7 +24,7 @@ public final class ClusterPin implements AutoCloseable {
     /** The open pins. They are kept here because an application's own {@code Admin} has no place for them. */
     private static final List<ClusterPin> OPEN = new CopyOnWriteArrayList<>();
 
-    /** The {@link ClientContext} of the pinned clients, or an application's own {@code Admin}. */
+    /** The {@code ClientContext} of the pinned clients, or an application's own {@code Admin}. */
     private final Object owner;
 
     private final String clusterId;
@@ -40,29 +39,23 @@ public final class ClusterPin implements AutoCloseable {
         return register(ownerOf(admin), clusterId);
     }
 
-    /** Pins the clients that are created from these settings, which must have a {@link ClientContext}. */
-    public static ClusterPin open(Map<String, ?> settings, String clusterId) {
-        return register(ClientContext.of(settings), clusterId);
-    }
-
-    private static ClusterPin register(Object owner, String clusterId) {
+    /** Pins the clients that are created from one {@code ClientContext}, which is the owner. */
+    public static ClusterPin register(Object owner, String clusterId) {
         ClusterPin pin = new ClusterPin(owner, clusterId);
         OPEN.add(pin);
         return pin;
     }
 
     static Object ownerOf(Admin admin) {
-        return AdminConnection.of(admin)
-                .<Object>map(connection -> connection.context)
-                .orElse(admin);
+        return LibraryConnection.of(admin).map(LibraryConnection::pinOwner).orElse(admin);
     }
 
-    static boolean isPinned(Object owner) {
+    public static boolean isPinned(Object owner) {
         return OPEN.stream().anyMatch(pin -> pin.belongsTo(owner));
     }
 
     /** The error for a client that has reached this cluster; empty if it may work there, or if the cluster reports no id. */
-    static Optional<KafkaException> refusal(Object owner, @Nullable String reachedClusterId) {
+    public static Optional<KafkaException> refusal(Object owner, @Nullable String reachedClusterId) {
         return OPEN.stream()
                 .filter(pin ->
                         pin.belongsTo(owner) && reachedClusterId != null && !pin.clusterId.equals(reachedClusterId))

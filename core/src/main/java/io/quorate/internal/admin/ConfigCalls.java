@@ -125,7 +125,7 @@ public final class ConfigCalls {
      * false for a client that the application created itself.
      */
     public boolean mayBeInZooKeeper() {
-        return AdminConnection.of(admin)
+        return LibraryConnection.of(admin)
                 .filter(connection -> connection.mayUseZooKeeper(calls.timeLeft()))
                 .isPresent();
     }

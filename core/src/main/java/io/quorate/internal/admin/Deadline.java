@@ -10,29 +10,29 @@ import org.apache.kafka.common.errors.TimeoutException;
  * A time limit that began at {@code start}, a value of {@link Time#nanos}. It is used for single waits, and as the <i>overall deadline</i>
  * of several calls together ({@link AdminCalls#within}). Except in tests, it runs on the system clock, as the client's timeouts do.
  */
-record Deadline(Time time, long start, Duration limit) {
-    static final Deadline NONE = after(ChronoUnit.FOREVER.getDuration());
+public record Deadline(Time time, long start, Duration limit) {
+    public static final Deadline NONE = after(ChronoUnit.FOREVER.getDuration());
 
-    static Deadline after(Duration limit) {
+    public static Deadline after(Duration limit) {
         return after(limit, Time.system());
     }
 
-    static Deadline after(Duration limit, Time time) {
+    public static Deadline after(Duration limit, Time time) {
         return new Deadline(time, time.nanos(), limit);
     }
 
     /** Whole milliseconds, which is what the client takes; never negative. */
-    Duration timeLeft() {
+    public Duration timeLeft() {
         Duration left = limit.minusNanos(time.nanos() - start);
         return left.isNegative() ? Duration.ZERO : left.truncatedTo(ChronoUnit.MILLIS);
     }
 
-    boolean hasPassed() {
+    public boolean hasPassed() {
         return timeLeft().isZero();
     }
 
     /** The wait, or the time that is left if that is shorter. */
-    Duration cap(Duration wait) {
+    public Duration cap(Duration wait) {
         Duration left = timeLeft();
         return wait.compareTo(left) < 0 ? wait : left;
     }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.KafkaException;
  * Marks an error whose message has the diagnosis of a failed connection, so that {@link AdminErrors#gap} can give the diagnosis to the gap.
  * It is a suppressed exception, because such an error must keep Kafka's type and cause.
  */
-final class DiagnosisMark extends Exception {
+public final class DiagnosisMark extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final String summary;
@@ -23,14 +23,14 @@ final class DiagnosisMark extends Exception {
     }
 
     /** Marks a new error, and returns it. */
-    static KafkaException addTo(KafkaException error, Gap.Diagnosis diagnosis) {
+    public static KafkaException addTo(KafkaException error, Gap.Diagnosis diagnosis) {
         error.addSuppressed(new DiagnosisMark(diagnosis));
         return error;
     }
 
     /** The diagnosis with which the error or one of its causes is marked. */
-    static Optional<Gap.Diagnosis> find(Throwable error) {
-        return ClientFailures.causeChain(error)
+    public static Optional<Gap.Diagnosis> find(Throwable error) {
+        return AdminErrors.causeChain(error)
                 .flatMap(link -> Stream.of(link.getSuppressed()))
                 .flatMap(suppressed -> suppressed instanceof DiagnosisMark mark
                         ? Stream.of(new Gap.Diagnosis(mark.summary, mark.remedy))

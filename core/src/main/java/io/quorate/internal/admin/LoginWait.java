@@ -169,7 +169,7 @@ public final class LoginWait {
                 Optional.of(problem.withMessage(problem.message()))
                         .filter(reason -> reason.kind() == Problem.Kind.LOGIN_FAILED);
             case Throwable error ->
-                ClientFailures.causeChain(error)
+                AdminErrors.causeChain(error)
                         .filter(AdminErrors::isFailedLogin)
                         .findFirst()
                         .map(login -> AdminErrors.problem(new Subject.Cluster(), login))

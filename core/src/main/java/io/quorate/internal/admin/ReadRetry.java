@@ -117,7 +117,7 @@ final class ReadRetry {
         if (!call.isBootstrapping() || AdminErrors.classify(error) != AdminErrors.Kind.OUTCOME_UNKNOWN) {
             return false;
         }
-        timedOutWhileConnected = timedOutWhileConnected || AdminClients.mayBeStuckOnOneBroker(admin);
+        timedOutWhileConnected = timedOutWhileConnected || OpenSockets.mayBeStuckOnOneBroker(admin);
         Duration elapsed = elapsed();
         return timedOutWhileConnected
                 && elapsed.compareTo(timeout) >= 0

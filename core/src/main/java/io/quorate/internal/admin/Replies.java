@@ -44,7 +44,7 @@ public final class Replies<K, V> {
 
     private final Call<K, V> call;
     /** Empty for an application's own client, whose calls get no wait for the cluster, no {@link ZooKeeperGuard} and no diagnosis. */
-    private final Optional<AdminConnection> connection;
+    private final Optional<LibraryConnection> connection;
     /** The end of the call timeout, counted from the creation of this object. A retry may extend beyond it. */
     private final Deadline callDeadline;
     /**
@@ -76,7 +76,7 @@ public final class Replies<K, V> {
             Duration timeout,
             ReadRetry retry,
             Deadline overallDeadline,
-            Optional<AdminConnection> connection) {
+            Optional<LibraryConnection> connection) {
         this.connection = connection;
         this.callDeadline = Deadline.after(overallDeadline.cap(timeout));
         this.call = call;
@@ -203,7 +203,7 @@ public final class Replies<K, V> {
      * Adds the likely cause to each failure: an outage of ZooKeeper if the probe indicates one and the key needs ZooKeeper, and otherwise
      * the diagnosis of the connection. Keys that share an exception share its explanation, and all share one wait for the diagnosis.
      */
-    private void explainFailures(AdminConnection libraryConnection) {
+    private void explainFailures(LibraryConnection libraryConnection) {
         Deadline wait = Deadline.after(AdminCalls.diagnosisWait(timeout, overallDeadline));
         Map<KafkaException, KafkaException> explained = new HashMap<>();
         for (Slot slot : slots) {
@@ -211,10 +211,10 @@ public final class Replies<K, V> {
                 slot.failure = explained.computeIfAbsent(
                         slot.failure,
                         failure -> libraryConnection
-                                .zooKeeperProbe
+                                .zooKeeperProbe()
                                 .explain(failure)
                                 .filter(named -> call.needsZooKeeper(slot.key))
-                                .orElseGet(() -> libraryConnection.context.explain(failure, wait.timeLeft())));
+                                .orElseGet(() -> libraryConnection.explain(failure, wait.timeLeft())));
             }
         }
     }
@@ -299,8 +299,9 @@ public final class Replies<K, V> {
             }
             try {
                 Iterator<? extends Future<V>> futures = connection
-                        .<List<? extends Future<V>>>map(libraryConnection -> libraryConnection.zooKeeperGuard.send(
-                                call, keys(batch), overallDeadline.cap(remainingTimeout)))
+                        .<List<? extends Future<V>>>map(libraryConnection -> libraryConnection
+                                .zooKeeperGuard()
+                                .send(call, keys(batch), overallDeadline.cap(remainingTimeout)))
                         .orElseGet(() -> call.send(keys(batch), overallDeadline.cap(remainingTimeout)))
                         .iterator();
                 batch.forEach(slot -> slot.future = futures.next());
@@ -333,7 +334,7 @@ public final class Replies<K, V> {
                 if (waitEnd.hasPassed() || overallDeadline.hasPassed()) {
                     throw e;
                 }
-                definiteFailure = connection.flatMap(AdminConnection::reasonToStopWaiting);
+                definiteFailure = connection.flatMap(LibraryConnection::reasonToStopWaiting);
                 if (!diagnosisStarted
                         && callDeadline
                                         .timeLeft()
@@ -342,10 +343,7 @@ public final class Replies<K, V> {
                     // Less than a quarter of the timeout is left. Starts the diagnosis in the background now, so that
                     // the call need not wait for it after it has timed out.
                     diagnosisStarted = true;
-                    connection.ifPresent(libraryConnection -> libraryConnection
-                            .context
-                            .diagnoser()
-                            .diagnose(ClientContext.DIAGNOSIS_MAX_AGE, Duration.ZERO));
+                    connection.ifPresent(LibraryConnection::startDiagnosis);
                 }
             }
         }

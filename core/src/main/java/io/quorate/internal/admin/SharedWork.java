@@ -8,24 +8,24 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /**
- * Daemon threads for this package's background work, such as a query that several callers share and that may outlast each of their
+ * Daemon threads for the background work of calls and connections, such as a query that several callers share and that may outlast each of their
  * deadlines. A caller that stops waiting does not cancel the work.
  */
-final class SharedWork {
+public final class SharedWork {
     private SharedWork() {}
 
-    static Thread newDaemonThread(Runnable work) {
+    public static Thread newDaemonThread(Runnable work) {
         Thread thread = new Thread(work, "quorate-admin-guard");
         thread.setDaemon(true);
         return thread;
     }
 
-    static <T> CompletableFuture<T> start(Supplier<T> work) {
+    public static <T> CompletableFuture<T> start(Supplier<T> work) {
         return CompletableFuture.supplyAsync(work, task -> newDaemonThread(task).start());
     }
 
     /** Waits, and returns whether the work has ended, with or without an error. */
-    static boolean endsWithin(Future<?> work, Duration limit) {
+    public static boolean endsWithin(Future<?> work, Duration limit) {
         return BackgroundRead.endsWithin(work, limit, "a broker's response");
     }
 }

@@ -85,7 +85,7 @@ public final class TopicDefaultsReader {
         Duration limit = timeLimit();
         Map<Integer, ConfigSet> defaults = new TreeMap<>();
         topicsByBroker.keySet().forEach(broker -> defaults.put(broker, NO_ANSWER));
-        defaults.putAll(AdminConnection.of(calls.admin())
+        defaults.putAll(LibraryConnection.of(calls.admin())
                 .map(connection -> askWithNewClients(connection, state, topicsByBroker, limit))
                 .orElseGet(() -> readBrokerConfigs(topicsByBroker.keySet(), brokerConfigGaps, limit)));
         return state.toBuilder().describedTopicDefaults(defaults).build();
@@ -123,7 +123,10 @@ public final class TopicDefaultsReader {
     }
 
     private static Map<Integer, ConfigSet> askWithNewClients(
-            AdminConnection connection, ClusterState state, Map<Integer, List<String>> topicsByBroker, Duration limit) {
+            LibraryConnection connection,
+            ClusterState state,
+            Map<Integer, List<String>> topicsByBroker,
+            Duration limit) {
         Deadline deadline = Deadline.after(limit);
         Map<Integer, CompletableFuture<ConfigSet>> answers = new TreeMap<>();
         topicsByBroker.forEach((nodeId, topics) -> answers.put(
@@ -142,7 +145,7 @@ public final class TopicDefaultsReader {
     }
 
     private static ConfigSet ask(
-            AdminConnection connection, String clusterId, Broker broker, List<String> topics, Deadline deadline) {
+            LibraryConnection connection, String clusterId, Broker broker, List<String> topics, Deadline deadline) {
         try {
             Admin client = connection.createClientOf(broker.endpoint());
             try {

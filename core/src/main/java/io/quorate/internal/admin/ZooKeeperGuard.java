@@ -21,7 +21,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Keeps the calls of one {@link AdminConnection} from using up a broker's request handlers while ZooKeeper is down. {@link Replies} sends
+ * Keeps the calls of one {@link LibraryConnection} from using up a broker's request handlers while ZooKeeper is down. {@link Replies} sends
  * each of its batches through this class, which passes it straight on if the cluster uses KRaft or no key needs ZooKeeper. Thread-safe.
  *
  * <p>While ZooKeeper is down, each request that needs it holds one of a broker's few handlers, even after its client has disconnected, and
@@ -46,11 +46,11 @@ import org.apache.kafka.common.errors.TimeoutException;
  *   <li>For creating or growing topics, it validates the request. All those probes hold handlers of the controller.
  * </ul>
  */
-final class ZooKeeperGuard {
+public final class ZooKeeperGuard {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** What the guard needs of an {@link AdminConnection}. */
-    interface Connection {
+    /** What the guard needs of a {@link LibraryConnection}. */
+    public interface Connection {
         Duration requestTimeout();
 
         /** True unless the cluster is known to use KRaft. It waits at most this long for a new answer. */
@@ -71,7 +71,7 @@ final class ZooKeeperGuard {
             new LinkedBlockingQueue<>(),
             SharedWork::newDaemonThread);
 
-    ZooKeeperGuard(Connection connection, ZooKeeperProbe probe, Time time) {
+    public ZooKeeperGuard(Connection connection, ZooKeeperProbe probe, Time time) {
         this.time = time;
         this.connection = connection;
         this.probe = probe;

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * The last of these starts a <i>round</i> on another thread, which goes through 2 and 3; rounds never overlap. Any thread may call the
  * other methods.
  */
-final class ZooKeeperProbe {
+public final class ZooKeeperProbe {
     private static final Logger LOGGER = LoggerFactory.getLogger(ZooKeeperProbe.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -57,10 +57,10 @@ final class ZooKeeperProbe {
     private static final Duration BROKER_IDLE_TIMEOUT = Duration.ofMinutes(10);
 
     /** A request that needs ZooKeeper, changes nothing, and states no timeout. */
-    interface Request extends Function<Admin, KafkaFuture<?>> {}
+    public interface Request extends Function<Admin, KafkaFuture<?>> {}
 
-    /** What the probe asks the brokers; {@link ProbeClient} implements it. Only {@link #send} needs ZooKeeper. */
-    interface Cluster {
+    /** What the probe asks the brokers; {@code ProbeClient} implements it. Only {@link #send} needs ZooKeeper. */
+    public interface Cluster {
         Set<Node> brokers();
 
         Set<String> topics();
@@ -118,7 +118,7 @@ final class ZooKeeperProbe {
     private Duration interval = FIRST_INTERVAL;
     private Deadline nextProbe = Deadline.NONE;
 
-    ZooKeeperProbe(Cluster cluster, Time time, Executor roundExecutor) {
+    public ZooKeeperProbe(Cluster cluster, Time time, Executor roundExecutor) {
         this.cluster = cluster;
         this.time = time;
         this.roundExecutor = roundExecutor;
@@ -324,11 +324,11 @@ final class ZooKeeperProbe {
         return cause != null && AdminErrors.classify(cause) == AdminErrors.Kind.OUTCOME_UNKNOWN;
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed;
     }
 
-    void close() {
+    public void close() {
         closed = true;
         cluster.disconnect();
     }

@@ -3,9 +3,9 @@ package io.quorate.internal.claim;
 
 import io.quorate.cluster.Claim;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.admin.ClientSettings;
-import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.client.Consumers;
+import io.quorate.internal.connection.ClientSettings;
+import io.quorate.internal.connection.KafkaClients;
 import io.quorate.internal.text.Text;
 import io.quorate.time.Time;
 import java.time.Duration;

@@ -3,12 +3,12 @@ package io.quorate.internal.claim;
 
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.admin.UsableReplicas;
 import io.quorate.internal.admin.WriteMode;
+import io.quorate.internal.connection.ClientSettings;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
 import io.quorate.time.Time;

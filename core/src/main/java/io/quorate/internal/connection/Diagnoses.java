@@ -3,8 +3,7 @@ package io.quorate.internal.connection;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.admin.ClientContext;
-import io.quorate.internal.admin.Diagnoser;
+import io.quorate.internal.admin.LibraryConnection;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ConnectionDiagnosis;
 import io.quorate.observe.ConnectionProblem;
@@ -87,7 +86,8 @@ public final class Diagnoses implements Diagnoser {
     private Optional<ConnectionDiagnosis> awaitFailedDiagnosis(Gap gap) {
         return AdminErrors.isClientClosed(gap)
                 ? Optional.empty()
-                : awaitFailedDiagnosis(ClientContext.DIAGNOSIS_MAX_AGE, ClientContext.DIAGNOSIS_WAIT.multipliedBy(2));
+                : awaitFailedDiagnosis(
+                        ClientContext.DIAGNOSIS_MAX_AGE, LibraryConnection.DIAGNOSIS_WAIT.multipliedBy(2));
     }
 
     /** Waits for a recent diagnosis, and returns it if it found a problem. Empty if it found none, threw, or took longer than the wait. */

@@ -6,7 +6,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
-import io.quorate.topic.ConfigRisk;
+import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.topic.TopicPlanBasis;
 import io.quorate.topic.TopicStep;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.WriteMode;
-import io.quorate.topic.ConfigRisk;
+import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.topic.TopicStep;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -30,12 +30,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AdminErrorsTest {
     @Test
     void aDiagnosedLoginFailureIsNoTimeout() {
-        assertThat(AdminErrors.errorForDefiniteFault(new Diagnoser.Fault(
-                        new Gap.Diagnosis("No login.", "Correct it."), true, SaslAuthenticationException::new)))
+        assertThat(AdminErrors.errorForDefiniteFault(
+                        new Gap.Diagnosis("No login.", "Correct it."), SaslAuthenticationException::new))
                 .isInstanceOf(SaslAuthenticationException.class)
                 .hasMessageContaining("Correct it.");
         assertThat(AdminErrors.errorForDefiniteFault(
-                        new Diagnoser.Fault(new Gap.Diagnosis("No TLS.", "Correct it."), true, TimeoutException::new)))
+                        new Gap.Diagnosis("No TLS.", "Correct it."), TimeoutException::new))
                 .isInstanceOf(TimeoutException.class)
                 .matches(AdminErrors::isDefinite);
     }
@@ -45,7 +45,7 @@ class AdminErrorsTest {
         Gap.Diagnosis diagnosis = new Gap.Diagnosis("It does not work.", "Correct it.");
         var failures = AdminErrors.explainGroupWriteTimeouts(Map.of(
                 "unsent",
-                AdminErrors.errorForDefiniteFault(new Diagnoser.Fault(diagnosis, true, TimeoutException::new)),
+                AdminErrors.errorForDefiniteFault(diagnosis, TimeoutException::new),
                 "sent",
                 DiagnosisMark.addTo(new TimeoutException(diagnosis.addTo("Timed out.")), diagnosis)));
 
@@ -114,8 +114,7 @@ class AdminErrorsTest {
     @Test
     void aGapGetsItsDiagnosisFromTheMarkAndNotFromTheText() {
         Gap.Diagnosis diagnosis = new Gap.Diagnosis("No TLS.", "Correct it.");
-        KafkaException error =
-                AdminErrors.errorForDefiniteFault(new Diagnoser.Fault(diagnosis, true, TimeoutException::new));
+        KafkaException error = AdminErrors.errorForDefiniteFault(diagnosis, TimeoutException::new);
 
         Gap gap = AdminErrors.gap(new Subject.Cluster(), error);
         Gap unmarked = AdminErrors.gap(new Subject.Cluster(), new TimeoutException(error.getMessage()));

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.health.bench.WireCluster;
+import io.quorate.internal.connection.ClientContext;
+import io.quorate.internal.connection.ClientSettings;
+import io.quorate.internal.connection.Diagnoser;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

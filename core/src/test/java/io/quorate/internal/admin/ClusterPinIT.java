@@ -4,6 +4,10 @@ package io.quorate.internal.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.connection.ClientContext;
+import io.quorate.internal.connection.ClientSettings;
+import io.quorate.internal.connection.Diagnoser;
+import io.quorate.internal.connection.KafkaClients;
 import io.quorate.internal.poll.Poller;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;

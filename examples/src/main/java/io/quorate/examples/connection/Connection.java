@@ -5,7 +5,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateConnector;
 import io.quorate.client.AdminPreset;
 import io.quorate.client.ClientConfig;
-import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.connection.ClientSettings;
 import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.TextFile;
 import io.quorate.observe.ConnectionDiagnosis;

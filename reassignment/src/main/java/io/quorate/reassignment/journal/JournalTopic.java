@@ -4,16 +4,16 @@ package io.quorate.reassignment.journal;
 import io.quorate.error.JournalException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.admin.ClientContext;
-import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.ClusterPin;
-import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.claim.ClaimLog;
 import io.quorate.internal.claim.CompactedTopic;
 import io.quorate.internal.client.Consumers;
+import io.quorate.internal.connection.ClientContext;
+import io.quorate.internal.connection.ClientSettings;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.connection.KafkaClients;
 import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
@@ -90,7 +90,7 @@ final class JournalTopic {
 
     /** Keeps the journal's clients on the cluster in which {@link #ensureCompactedTopic} has found the topic. */
     ClusterPin pinToHostingCluster() {
-        return ClusterPin.open(clientConfig, hostingClusterId);
+        return ClientContext.of(clientConfig).pin(hostingClusterId);
     }
 
     ClaimLog owners(String clusterId) {

@@ -8,7 +8,7 @@ import io.quorate.internal.bugs.StartSettings;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.BrokerSettings;
-import io.quorate.internal.config.change.InheritedChange;
+import io.quorate.internal.risk.InheritedChange;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;

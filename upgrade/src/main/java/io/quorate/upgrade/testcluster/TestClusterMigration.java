@@ -3,7 +3,7 @@ package io.quorate.upgrade.testcluster;
 
 import io.quorate.Quorate;
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.admin.KafkaClients;
+import io.quorate.internal.connection.KafkaClients;
 import io.quorate.internal.facade.FeatureContexts;
 import io.quorate.observe.ClientSockets;
 import io.quorate.testkit.cluster.NodeSpec;

@@ -3,13 +3,13 @@ package io.quorate.upgrade.internal.run;
 
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.admin.ClientSettings;
-import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.admin.UsableReplicas;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.client.Consumers;
+import io.quorate.internal.connection.ClientSettings;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.connection.KafkaClients;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;

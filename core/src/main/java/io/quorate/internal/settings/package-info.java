@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Reads the configuration files of applications as Spring Boot does, with documents, profiles and placeholders, for the client audit. */
-@NullMarked
-package io.quorate.internal.settings;
-
-import org.jspecify.annotations.NullMarked;
