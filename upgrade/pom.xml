@@ -15,7 +15,6 @@
   <properties>
     <quorate.module.name>io.quorate.upgrade</quorate.module.name>
     <quorate.module.phase>prepare-package</quorate.module.phase>
-    <quorate.pure.packages>io.quorate.upgrade.plan:io.quorate.upgrade.version</quorate.pure.packages>
     <quorate.pure.classes>io.quorate.upgrade.plan.*:io.quorate.upgrade.version.*</quorate.pure.classes>
   </properties>
 
@@ -125,6 +124,74 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.jacoco</groupId>
+        <artifactId>jacoco-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The planner, its checks and its waves count as one. -->
+            <id>the-planner-is-covered-by-unit-tests</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>io/quorate/upgrade/plan/*</include>
+                <include>io/quorate/upgrade/plan/internal/preflight/*</include>
+                <include>io/quorate/upgrade/plan/internal/waves/*</include>
+                <include>io/quorate/upgrade/plan/internal/Observations*</include>
+                <include>io/quorate/upgrade/plan/internal/UpgradeSurveyBuilder*</include>
+              </includes>
+              <rules>
+                <rule>
+                  <element>BUNDLE</element>
+                  <limits>
+                    <limit>
+                      <counter>BRANCH</counter>
+                      <value>COVEREDRATIO</value>
+                      <minimum>${quorate.pure.branches}</minimum>
+                    </limit>
+                  </limits>
+                </rule>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The table of releases and the rules that read it count as one. -->
+            <id>the-releases-are-covered-by-unit-tests</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>io/quorate/upgrade/version/**/*</include>
+              </includes>
+              <excludes>
+                <exclude>io/quorate/upgrade/version/internal/SettingTable*</exclude>
+              </excludes>
+              <rules>
+                <rule>
+                  <element>BUNDLE</element>
+                  <limits>
+                    <limit>
+                      <counter>BRANCH</counter>
+                      <value>COVEREDRATIO</value>
+                      <minimum>${quorate.pure.branches}</minimum>
+                    </limit>
+                  </limits>
+                </rule>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>

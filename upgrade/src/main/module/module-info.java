@@ -18,7 +18,6 @@ module io.quorate.upgrade {
     exports io.quorate.upgrade.json;
     exports io.quorate.upgrade.lifecycle;
     exports io.quorate.upgrade.lifecycle.kubernetes;
-    exports io.quorate.upgrade.migration.observe;
     exports io.quorate.upgrade.migration.plan;
     exports io.quorate.upgrade.migration.state;
     exports io.quorate.upgrade.observe;

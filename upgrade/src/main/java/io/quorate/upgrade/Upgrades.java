@@ -9,12 +9,12 @@ import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.execute.UpgradeExecution;
 import io.quorate.upgrade.execute.UpgradeStatus;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
-import io.quorate.upgrade.internal.context.MigrationSources;
+import io.quorate.upgrade.internal.migration.observe.MigrationObserver;
+import io.quorate.upgrade.internal.migration.observe.MigrationSources;
 import io.quorate.upgrade.internal.run.AdminGateway;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
-import io.quorate.upgrade.migration.observe.MigrationObserver;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.plan.WayToKafka4;
 import io.quorate.upgrade.observe.UpgradeObserver;
@@ -411,7 +411,7 @@ public final class Upgrades {
             MigrationRequest request, Supplier<Admin> controllers, ZooKeeperNodes zooKeeper) {
         FeatureContext context = FeatureContexts.of(quorate);
         var sources = new MigrationSources(controllers, sockets, Optional.of(lifecycle), Optional.of(zooKeeper));
-        var observer = new MigrationObserver(context, quorate.claims(), request, sources);
+        var observer = new MigrationObserver(quorate, request, sources);
         return new ZooKeeperMigration(context, coordinator(), observer, controllers, zooKeeper);
     }
 
@@ -430,7 +430,7 @@ public final class Upgrades {
     public static WayToKafka4 previewWayToKafka4(
             Quorate quorate, MigrationRequest request, Supplier<Admin> controllers, KafkaVersion target) {
         var sources = new MigrationSources(controllers, SocketFactory.getDefault(), Optional.empty(), Optional.empty());
-        return new MigrationObserver(FeatureContexts.of(quorate), quorate.claims(), request, sources).planTo(target);
+        return new MigrationObserver(quorate, request, sources).planTo(target);
     }
 
     /** {@return a builder with this instance's settings, for advanced options} The resulting coordinator accepts the same plans. */

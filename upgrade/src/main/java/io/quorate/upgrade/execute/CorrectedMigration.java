@@ -7,14 +7,15 @@ import io.quorate.upgrade.internal.AuthorizerSettings;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.plan.internal.AnonymousAccessCheck;
 import io.quorate.upgrade.migration.plan.internal.DefaultListenerCheck;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.MigrationSigns;
@@ -80,7 +81,7 @@ final class CorrectedMigration {
                         "To change the controllers' listener, call rollBack first. If they already give these rights,"
                                 + " continue with override(PreflightCheck.ANONYMOUS_ACCESS, reason).");
             }
-            problems.add(RunProblem.of(finding, reasons));
+            problems.add(RunProblems.of(finding, reasons));
         }
         if (!problems.isEmpty()) {
             throw RunRefusals.of(MigrationOpening.describe(Mode.ROLL), problems);

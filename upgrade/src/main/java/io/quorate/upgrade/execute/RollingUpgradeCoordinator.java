@@ -71,7 +71,7 @@ public final class RollingUpgradeCoordinator {
         Builder builder = new Builder(lifecycle, journal, settings -> {
             var context =
                     new FeatureContext(quorate.admin(), settings.callTimeout, quorate.time(), settings.assumeVisible);
-            return plan -> new AdminGateway(context, quorate.claims(), lifecycle, plan);
+            return plan -> new AdminGateway(context, quorate, lifecycle, plan);
         });
         builder.callTimeout(quorate.callTimeout()).time(quorate.time());
         return quorate.assumesAllTopicsVisible() ? builder.assumeAllTopicsVisible() : builder;

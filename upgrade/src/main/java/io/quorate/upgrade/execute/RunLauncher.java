@@ -19,16 +19,16 @@ import io.quorate.upgrade.internal.run.RetentionJudgement;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunLogins;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunSettings;
 import io.quorate.upgrade.internal.run.RunSignals;
 import io.quorate.upgrade.internal.secret.Secrets;
-import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.HostLimits;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeListener;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -81,7 +81,7 @@ record RunLauncher(
             Function<RunContext, Optional<Outcome>> completed,
             Function<RunContext, UpgradeRun.Work> opening) {
         ClusterGateway gatewayOfGiven = connect(given);
-        JournalSession session = journal.open(given.clusterId());
+        UpgradeJournalSession session = journal.open(given.clusterId());
         ClusterPin pin = Pinnable.pin(gatewayOfGiven, given.clusterId());
         try {
             RunJournal run = requireCluster(new RunJournal(session, time), given.clusterId());
@@ -139,7 +139,7 @@ record RunLauncher(
         requireUsableHosts(plan);
         ClusterGateway gateway = gateways.apply(Optional.of(plan));
         ClusterIdCheck.findMismatch(plan, gateway, lifecycle).ifPresent(reason -> {
-            throw RunRefusals.of("run the plan", List.of(RunProblem.of(reason, List.of(reason.message()))));
+            throw RunRefusals.of("run the plan", List.of(RunProblems.of(reason, List.of(reason.message()))));
         });
         return gateway;
     }
@@ -187,7 +187,7 @@ record RunLauncher(
             throw new IllegalArgumentException("Cannot abandon the run: the reason must not be blank");
         }
         String clusterId = clusterId();
-        try (JournalSession session = journal.open(clusterId)) {
+        try (UpgradeJournalSession session = journal.open(clusterId)) {
             RunJournal run = requireCluster(new RunJournal(session, time), clusterId);
             if (run.isSettled()) {
                 return Optional.empty();

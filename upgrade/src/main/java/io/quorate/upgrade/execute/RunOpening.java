@@ -267,7 +267,7 @@ final class RunOpening {
         }
         if (rollback instanceof Rollback.Refused refused) {
             List<RunProblem> problems = refused.problems().stream()
-                    .map(problem -> RunProblem.of(problem, List.of(problem.message())))
+                    .map(problem -> RunProblems.of(problem, List.of(problem.message())))
                     .toList();
             throw RunRefusals.of(
                     ROLL_BACK,

@@ -36,6 +36,6 @@ final class RunRefusals {
     }
 
     static RunProblem problem(PreflightFinding finding) {
-        return RunProblem.of(finding, List.of(finding.describe()));
+        return RunProblems.of(finding, List.of(finding.describe()));
     }
 }

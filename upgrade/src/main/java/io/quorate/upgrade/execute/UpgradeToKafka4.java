@@ -6,7 +6,7 @@ import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.journal.UpgradeRecord.Kind;
 import io.quorate.upgrade.json.UpgradePlanJson;
@@ -84,7 +84,7 @@ final class UpgradeToKafka4 {
 
     /** The part that the journal shows in progress, or else the planned one. Empty if the last part has finished. */
     private Optional<Next> findNextPart(WayToKafka4 planned) {
-        try (JournalSession session =
+        try (UpgradeJournalSession session =
                 coordinator.launcher().journal().open(planned.migration().clusterId())) {
             RunJournal journal = new RunJournal(session, coordinator.launcher().time());
             // Ignore a saved upgrade to Kafka 4 if it has another target than this call.
@@ -184,7 +184,7 @@ final class UpgradeToKafka4 {
      * secret.
      */
     private void recordPart(WayToKafka4 way, UpgradePlan plan) {
-        try (JournalSession session = coordinator.launcher().journal().open(plan.clusterId())) {
+        try (UpgradeJournalSession session = coordinator.launcher().journal().open(plan.clusterId())) {
             RunJournal journal = new RunJournal(session, coordinator.launcher().time());
             if (journal.isSettled()) {
                 journal.recordIntent(

@@ -26,4 +26,12 @@ public final class CsvResource {
             throw new UncheckedIOException("Could not read " + name + " from the jar", e);
         }
     }
+
+    public static String cell(Map<String, String> row, String column) {
+        String cell = row.get(column);
+        if (cell == null) {
+            throw new IllegalStateException("No column " + column + " in " + row);
+        }
+        return cell;
+    }
 }

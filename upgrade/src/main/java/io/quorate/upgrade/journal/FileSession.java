@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * The open, locked journal file of one cluster, for {@link FileUpgradeJournal}. Each opening raises the fencing token in the file
  * {@code token} beside the journal, and an append fails once that file holds another token.
  */
-final class FileSession implements JournalSession {
+final class FileSession implements UpgradeJournalSession {
     private static final String FILE = "upgrade.journal";
 
     private final JournalFile file;

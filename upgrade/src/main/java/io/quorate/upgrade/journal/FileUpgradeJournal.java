@@ -43,7 +43,7 @@ public final class FileUpgradeJournal implements UpgradeJournal {
     }
 
     @Override
-    public JournalSession open(String clusterId) {
+    public UpgradeJournalSession open(String clusterId) {
         Path cluster = directory.resolve(JournalFile.fileNameFor(clusterId));
         try {
             return FileSession.open(cluster);

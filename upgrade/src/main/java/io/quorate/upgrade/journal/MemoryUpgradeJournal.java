@@ -21,7 +21,7 @@ public final class MemoryUpgradeJournal implements UpgradeJournal {
     public MemoryUpgradeJournal() {}
 
     @Override
-    public synchronized JournalSession open(String clusterId) {
+    public synchronized UpgradeJournalSession open(String clusterId) {
         if (openSessions.containsKey(clusterId)) {
             throw new JournalOwnershipException(
                     "Could not open the journal of cluster " + clusterId
@@ -52,7 +52,7 @@ public final class MemoryUpgradeJournal implements UpgradeJournal {
         openSessions.remove(session.clusterId, session);
     }
 
-    private final class Session implements JournalSession {
+    private final class Session implements UpgradeJournalSession {
         private final String clusterId;
         private final long token;
 

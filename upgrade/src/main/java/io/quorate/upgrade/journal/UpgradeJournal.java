@@ -20,7 +20,7 @@ public interface UpgradeJournal {
      * @throws JournalOwnershipException if another coordinator owns the journal
      * @throws JournalException if it cannot be opened
      */
-    JournalSession open(String clusterId);
+    UpgradeJournalSession open(String clusterId);
 
     /**
      * Reads a cluster's journal, to show the status of its upgrade. Override this method if your storage can be read while a coordinator
@@ -32,7 +32,7 @@ public interface UpgradeJournal {
      * @throws JournalException if the records cannot be read
      */
     default List<UpgradeRecord> read(String clusterId) {
-        try (JournalSession session = open(clusterId)) {
+        try (UpgradeJournalSession session = open(clusterId)) {
             return session.read();
         }
     }

@@ -8,6 +8,7 @@ import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.internal.Observations;
 import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import java.util.List;
 import java.util.Optional;
@@ -40,11 +41,11 @@ final class StoredObservations {
     private static Observation parseWords(PreflightCheck check, String line) {
         // Findings of CLIENT_BREAK occur only in stored plans.
         if (check == PreflightCheck.DATA_LOSS || check == PreflightCheck.CLIENT_BREAK) {
-            int end = line.lastIndexOf(Observation.TOPICS_LABEL);
+            int end = line.lastIndexOf(Observations.TOPICS_LABEL);
             return end < 0
-                    ? Observation.loss(line, "")
-                    : Observation.loss(line.substring(0, end), "")
-                            .affecting(List.of(line.substring(end + Observation.TOPICS_LABEL.length())
+                    ? Observations.loss(line, "")
+                    : Observations.loss(line.substring(0, end), "")
+                            .affecting(List.of(line.substring(end + Observations.TOPICS_LABEL.length())
                                     .split(", ", -1)));
         }
         List<Observation.Type> labeledTypes = check == PreflightCheck.CONFIGS
@@ -56,13 +57,13 @@ final class StoredObservations {
                 : List.of(Observation.Type.UNREAD);
         for (Observation.Type type : labeledTypes) {
             if (line.startsWith(type.label())) {
-                return Observation.of(type, line.substring(type.label().length()));
+                return Observations.of(type, line.substring(type.label().length()));
             }
         }
         Matcher ofTopic = OF_TOPIC.matcher(line);
         return TopicRiskFindings.namesTopicsAtRisk(check) && ofTopic.matches()
-                ? Observation.ofTopic(ofTopic.group(1), ofTopic.group(2))
-                : Observation.plain(line);
+                ? Observations.ofTopic(ofTopic.group(1), ofTopic.group(2))
+                : Observations.plain(line);
     }
 
     private static Optional<Problem> findReadFailure(PreflightCheck check, String line) {

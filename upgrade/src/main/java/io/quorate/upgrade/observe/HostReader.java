@@ -7,7 +7,7 @@ import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.HostLimits;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.HostFacts;
-import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class HostReader {
     }
 
     /** Adds the statuses that were read, and what those hosts report about themselves and the target. */
-    void addTo(UpgradeSurvey.Builder survey) {
+    void addTo(UpgradeSurveyBuilder survey) {
         survey.statuses(statuses);
         if (lifecycle == null) {
             return;

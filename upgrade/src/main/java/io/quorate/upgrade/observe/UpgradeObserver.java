@@ -47,11 +47,12 @@ import io.quorate.upgrade.plan.internal.CidrSupport;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.StartHazards;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseTable;
-import io.quorate.upgrade.version.VersionDetection;
+import io.quorate.upgrade.version.internal.VersionDetection;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -128,7 +129,7 @@ public final class UpgradeObserver {
                         .filter(release -> CidrSupport.changesWith(
                                 release, survey.era(), survey.versions().values()))
                         .isPresent()
-                ? survey.toBuilder()
+                ? UpgradeSurveyBuilder.copyOf(survey)
                         .cidrAcls(CidrAclReader.read(new AdminCalls(admin, callTimeout)))
                         .build()
                 : survey;
@@ -151,7 +152,7 @@ public final class UpgradeObserver {
                 (node, observed) -> observed.protocol().value().ifPresent(found -> protocols.put(node, found)));
         TrafficReader traffic =
                 new TrafficReader(calls.leaders(state.topics().orElse(Map.of()).values()));
-        UpgradeSurvey.Builder survey = UpgradeSurvey.builder(claims.addTo(state), era)
+        UpgradeSurveyBuilder survey = new UpgradeSurveyBuilder(claims.addTo(state), era)
                 .versions(versions)
                 .protocols(protocols)
                 .migratingControllers(
@@ -208,7 +209,7 @@ public final class UpgradeObserver {
                 nodes.add(node);
             }
         });
-        return survey.toBuilder()
+        return UpgradeSurveyBuilder.copyOf(survey)
                 .changeObstacles(new ChangeObstacles(lifecycle, plan, nodes).ofAllRolls())
                 .build();
     }
@@ -220,7 +221,7 @@ public final class UpgradeObserver {
                 next.put(node, lifecycle.nextStart(node, PendingEdits.COMPARED_KEYS));
             }
         });
-        return survey.toBuilder().nextStarts(next).build();
+        return UpgradeSurveyBuilder.copyOf(survey).nextStarts(next).build();
     }
 
     /** Whether a broker would start with edits, or with another release. */
@@ -256,7 +257,7 @@ public final class UpgradeObserver {
                 .observed(Subject.Broker::new)
                 .orElse(Map.of())
                 .forEach((node, config) -> settings.put(node, ConfigCalls.valuesByPrecedence(config)));
-        UpgradeSurvey.Builder more = survey.toBuilder().brokerSettings(settings);
+        UpgradeSurveyBuilder more = UpgradeSurveyBuilder.copyOf(survey).brokerSettings(settings);
         boolean mayLoseDefaults =
                 request.target().filter(StartHazards::resetsRetention).isPresent()
                         || settings.values().stream()
@@ -433,13 +434,7 @@ public final class UpgradeObserver {
         private SocketFactory sockets = SocketFactory.getDefault();
         private boolean assumeVisible;
 
-        /**
-         * For Quorate's own classes. Users call {@link UpgradeObserver#builder(Quorate)}.
-         *
-         * @param context the connection and its settings
-         * @param claims the claims that a survey lists
-         */
-        public Builder(FeatureContext context, Claims claims) {
+        private Builder(FeatureContext context, Claims claims) {
             this.context = context;
             this.claims = claims;
             this.callTimeout = context.callTimeout();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.upgrade.plan.internal.waves.RestartGate;
 import java.util.Objects;
 
 /**

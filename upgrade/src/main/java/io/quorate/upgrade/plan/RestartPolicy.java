@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.availability.AvailabilityPolicy;
-import io.quorate.upgrade.version.Era;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -53,15 +51,6 @@ public record RestartPolicy(SafetyLevel level, int isrMargin, QuorumRule quorumR
         if (isrMargin < 0) {
             throw new IllegalArgumentException("isrMargin must not be negative, found " + isrMargin);
         }
-    }
-
-    /** This policy as core's restart safety check takes it. The gate skips that check for a stop with {@link SafetyLevel#NONE}. */
-    AvailabilityPolicy availability(Era era) {
-        AvailabilityPolicy.QuorumRule quorum = era == Era.ZOOKEEPER
-                ? AvailabilityPolicy.QuorumRule.ABSENT
-                : AvailabilityPolicy.QuorumRule.valueOf(quorumRule.name());
-        return new AvailabilityPolicy(
-                AvailabilityPolicy.Level.valueOf(level.name()), isrMargin, quorum, interruptibleTopics);
     }
 
     /** {@return the policy as human-readable text} */

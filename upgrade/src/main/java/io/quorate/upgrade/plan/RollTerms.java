@@ -4,6 +4,7 @@ package io.quorate.upgrade.plan;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.upgrade.plan.internal.SafetyFacts;
+import io.quorate.upgrade.plan.internal.preflight.SettingRisks;
 import java.util.List;
 import java.util.stream.Stream;
 

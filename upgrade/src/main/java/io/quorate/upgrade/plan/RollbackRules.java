@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.upgrade.plan.internal.preflight.FinalizationRules;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseFacts;
 import io.quorate.upgrade.version.ReleaseLine;

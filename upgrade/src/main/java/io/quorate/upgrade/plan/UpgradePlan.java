@@ -18,6 +18,7 @@ import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.SafetyFacts;
 import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
+import io.quorate.upgrade.plan.internal.preflight.SettingRisks;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.UpgradePath;
@@ -193,11 +194,6 @@ public final class UpgradePlan extends AbstractPlan {
         Map<String, String> needed = new TreeMap<>(roll.change().set());
         needed.entrySet().removeAll(request.change().set().entrySet());
         return Changes.merge(Changes.merge(roll.change(), change(nodeId)), Changes.unchecked(needed, Set.of()));
-    }
-
-    /** {@return the safety check that must pass before this plan stops any node} */
-    public RestartGate gate() {
-        return new RestartGate(era, brokerIds(), request.policy());
     }
 
     /** {@return whether the plan can be started, which is the case if the preflight checks passed and there is something to do} */

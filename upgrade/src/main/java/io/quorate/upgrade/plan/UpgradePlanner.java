@@ -11,14 +11,24 @@ import io.quorate.upgrade.plan.Roll.Purpose;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
+import io.quorate.upgrade.plan.internal.preflight.ConfigChecks;
+import io.quorate.upgrade.plan.internal.preflight.FinalizationRules;
+import io.quorate.upgrade.plan.internal.preflight.MigrationCheck;
+import io.quorate.upgrade.plan.internal.preflight.NewerRelease;
+import io.quorate.upgrade.plan.internal.preflight.NodeChecks;
+import io.quorate.upgrade.plan.internal.preflight.Preflight;
+import io.quorate.upgrade.plan.internal.preflight.RestartedSettings;
+import io.quorate.upgrade.plan.internal.waves.ClusterNodes;
+import io.quorate.upgrade.plan.internal.waves.RollOrder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
-import io.quorate.upgrade.version.PathQuery;
 import io.quorate.upgrade.version.ReleaseLine;
 import io.quorate.upgrade.version.ReleaseTable;
 import io.quorate.upgrade.version.UpgradePath;
-import io.quorate.upgrade.version.UpgradePaths;
+import io.quorate.upgrade.version.internal.PathQuery;
+import io.quorate.upgrade.version.internal.UpgradePaths;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +84,8 @@ public final class UpgradePlanner {
         ClusterNodes nodes = ClusterNodes.of(survey, request.controllers());
         Map<Integer, DetectedVersion> versions =
                 NodeChecks.withRequestedSource(RollOrder.versionOfEachNode(nodes, survey.versions()), request.source());
-        UpgradeSurvey withVersions = survey.toBuilder().versions(versions).build();
+        UpgradeSurvey withVersions =
+                UpgradeSurveyBuilder.copyOf(survey).versions(versions).build();
         UpgradePlanner withAssumedReleases =
                 new UpgradePlanner(request, NewerRelease.withAssumedReleases(table, withVersions, request.target()));
         UpgradePath path = NewerRelease.withAssumptionNote(table, withAssumedReleases.path(withVersions));

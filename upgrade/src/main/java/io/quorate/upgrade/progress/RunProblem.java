@@ -23,16 +23,6 @@ public record RunProblem(
     }
 
     /**
-     * {@return a problem in the words of a run}
-     *
-     * @param cause the problem whose kind, subject and type of error are kept
-     * @param sentences what was seen, and what to do
-     */
-    public static RunProblem of(Problem cause, List<String> sentences) {
-        return new RunProblem(cause.kind(), cause.subject(), sentences, cause.errorType());
-    }
-
-    /**
      * {@return the sentences of all these problems, in order}
      *
      * @param problems the problems of a result

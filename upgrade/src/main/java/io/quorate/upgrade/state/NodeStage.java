@@ -2,8 +2,6 @@
 package io.quorate.upgrade.state;
 
 import io.quorate.upgrade.internal.DisplayNames;
-import java.util.Map;
-import java.util.Set;
 
 /** The stages that a node goes through during a rolling restart, in order. */
 public enum NodeStage {
@@ -27,28 +25,6 @@ public enum NodeStage {
     DONE,
     /** The node failed to recover, or timed out. */
     FAILED;
-
-    private static final Map<NodeStage, Set<NodeStage>> NEXT = Map.of(
-            WAITING, Set.of(SELECTED, STOPPING, SWAPPING, STARTING, REJOINING, DONE),
-            SELECTED, Set.of(STOPPING, SWAPPING, WAITING),
-            STOPPING, Set.of(SWAPPING, STARTING, FAILED),
-            SWAPPING, Set.of(STOPPING, STARTING, FAILED),
-            STARTING, Set.of(REJOINING, FAILED),
-            REJOINING, Set.of(STARTING, LEADERS_RETURNING, FAILED),
-            LEADERS_RETURNING, Set.of(COOLING_DOWN, FAILED),
-            COOLING_DOWN, Set.of(DONE, FAILED),
-            DONE, Set.of(WAITING),
-            FAILED, Set.of(WAITING));
-
-    /**
-     * Returns whether another stage may follow this one.
-     *
-     * @param next the proposed next stage
-     * @return {@code true} if the transition is valid
-     */
-    public boolean mayBecome(NodeStage next) {
-        return NEXT.getOrDefault(this, Set.of()).contains(next);
-    }
 
     /**
      * {@return whether the node is, or may be, out of service in this stage} This is the case from the start of its shutdown until it is

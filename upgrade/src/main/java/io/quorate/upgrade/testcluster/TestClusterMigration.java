@@ -12,11 +12,11 @@ import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
-import io.quorate.upgrade.internal.context.MigrationSources;
+import io.quorate.upgrade.internal.migration.observe.MigrationObserver;
+import io.quorate.upgrade.internal.migration.observe.MigrationSources;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.CommandZooKeeper;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
-import io.quorate.upgrade.migration.observe.MigrationObserver;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.state.MigrationPhase;
@@ -166,7 +166,7 @@ public final class TestClusterMigration {
     private MigrationObserver observer(Optional<BrokerLifecycle> hosts, Optional<ZooKeeperNodes> znodes) {
         Quorate quorate = quorate();
         var sources = new MigrationSources(controllers(), ClientSockets.of(cluster.clientConfig()), hosts, znodes);
-        return new MigrationObserver(FeatureContexts.of(quorate), quorate.claims(), request, sources);
+        return new MigrationObserver(quorate, request, sources);
     }
 
     /**

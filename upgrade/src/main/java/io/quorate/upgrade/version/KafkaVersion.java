@@ -70,17 +70,6 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
         return compareTo(other) >= 0;
     }
 
-    /**
-     * Returns whether two versions differ in their patch number only. An upgrade between such versions does not change the protocol, the
-     * metadata or any feature level.
-     *
-     * @param other the version to compare with
-     * @return {@code true} if major and minor are the same
-     */
-    public boolean isPatchOf(KafkaVersion other) {
-        return major == other.major && minor == other.minor;
-    }
-
     @Override
     public String toString() {
         return major + "." + minor + "." + patch;

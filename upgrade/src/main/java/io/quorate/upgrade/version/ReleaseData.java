@@ -16,38 +16,40 @@ final class ReleaseData {
         ReleaseTable.Builder table = ReleaseTable.builder();
         for (Map<String, String> row : CsvResource.readRows(ReleaseData.class, "metadata-versions.csv")) {
             table.metadataVersion(new MetadataVersion(
-                    number(row, "level"), text(row, "name"), Boolean.parseBoolean(text(row, "changesMetadata"))));
+                    number(row, "level"),
+                    CsvResource.cell(row, "name"),
+                    Boolean.parseBoolean(CsvResource.cell(row, "changesMetadata"))));
         }
         for (Map<String, String> row : CsvResource.readRows(ReleaseData.class, "releases.csv")) {
             table.release(new ReleaseFacts(
-                    ReleaseLine.of(text(row, "line")),
-                    Optional.of(text(row, "newestProtocol")).filter(protocol -> !protocol.isEmpty()),
+                    ReleaseLine.of(CsvResource.cell(row, "line")),
+                    Optional.of(CsvResource.cell(row, "newestProtocol")).filter(protocol -> !protocol.isEmpty()),
                     optional(row, "minMetadataVersion"),
                     optional(row, "maxMetadataVersion"),
                     number(row, "java"),
-                    levels(text(row, "features"))));
+                    levels(CsvResource.cell(row, "features"))));
         }
         for (Map<String, String> row : CsvResource.readRows(ReleaseData.class, "features.csv")) {
             table.feature(new FeatureLevel(
-                    text(row, "feature"),
+                    CsvResource.cell(row, "feature"),
                     number(row, "level"),
                     number(row, "defaultFrom"),
                     number(row, "needs"),
                     handling(row),
-                    text(row, "note")));
+                    CsvResource.cell(row, "note")));
         }
         for (Map<String, String> row : CsvResource.readRows(ReleaseData.class, "known-issues.csv")) {
             table.issue(new KnownIssue(
-                    KafkaVersion.of(text(row, "from")),
-                    KafkaVersion.of(text(row, "to")),
-                    Optional.of(text(row, "era"))
+                    KafkaVersion.of(CsvResource.cell(row, "from")),
+                    KafkaVersion.of(CsvResource.cell(row, "to")),
+                    Optional.of(CsvResource.cell(row, "era"))
                             .filter(era -> !era.equals("ANY"))
                             .map(Era::valueOf),
-                    KnownIssue.Severity.valueOf(text(row, "severity")),
-                    text(row, "id"),
-                    KafkaVersion.of(text(row, "instead")),
-                    text(row, "what"),
-                    Optional.of(text(row, "upgradeFromBefore"))
+                    KnownIssue.Severity.valueOf(CsvResource.cell(row, "severity")),
+                    CsvResource.cell(row, "id"),
+                    KafkaVersion.of(CsvResource.cell(row, "instead")),
+                    CsvResource.cell(row, "what"),
+                    Optional.of(CsvResource.cell(row, "upgradeFromBefore"))
                             .filter(release -> !release.isEmpty())
                             .map(KafkaVersion::of)));
         }
@@ -55,10 +57,12 @@ final class ReleaseData {
     }
 
     private static Handling handling(Map<String, String> row) {
-        if (!Boolean.parseBoolean(text(row, "onRequest"))) {
+        if (!Boolean.parseBoolean(CsvResource.cell(row, "onRequest"))) {
             return Handling.USUAL;
         }
-        return Boolean.parseBoolean(text(row, "reversible")) ? Handling.ON_REQUEST : Handling.ON_REQUEST_IRREVERSIBLE;
+        return Boolean.parseBoolean(CsvResource.cell(row, "reversible"))
+                ? Handling.ON_REQUEST
+                : Handling.ON_REQUEST_IRREVERSIBLE;
     }
 
     private static Map<String, Integer> levels(String cell) {
@@ -73,19 +77,11 @@ final class ReleaseData {
     }
 
     private static OptionalInt optional(Map<String, String> row, String column) {
-        String cell = text(row, column);
+        String cell = CsvResource.cell(row, column);
         return cell.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(cell));
     }
 
     private static int number(Map<String, String> row, String column) {
-        return Integer.parseInt(text(row, column));
-    }
-
-    static String text(Map<String, String> row, String column) {
-        String cell = row.get(column);
-        if (cell == null) {
-            throw new IllegalStateException("No column " + column + " in " + row);
-        }
-        return cell;
+        return Integer.parseInt(CsvResource.cell(row, column));
     }
 }

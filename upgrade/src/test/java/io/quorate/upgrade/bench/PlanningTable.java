@@ -14,12 +14,14 @@ import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.upgrade.plan.Parallelism;
 import io.quorate.upgrade.plan.RestartPolicy;
-import io.quorate.upgrade.plan.RestartWaves;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.Wave;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
+import io.quorate.upgrade.plan.internal.waves.RestartGate;
+import io.quorate.upgrade.plan.internal.waves.RestartWaves;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -61,7 +63,7 @@ public final class PlanningTable {
                 double planMillis = (cpu() - cpu) / 1e6;
                 cpu = cpu();
                 List<Wave> all = plan.rolls().getFirst().waves();
-                boolean safe = plan.gate()
+                boolean safe = RestartGate.of(plan)
                         .check(state, all.getLast().nodeIds(), Set.of())
                         .isSafe();
                 double gateMillis = (cpu() - cpu) / 1e6;
@@ -164,6 +166,6 @@ public final class PlanningTable {
         for (int id = 1; id <= brokers; id++) {
             versions.put(id, DetectedVersion.ofExact(id, KafkaVersion.of("4.2.2"), "bench"));
         }
-        return UpgradeSurvey.builder(state, Era.KRAFT).versions(versions).build();
+        return new UpgradeSurveyBuilder(state, Era.KRAFT).versions(versions).build();
     }
 }

@@ -9,9 +9,9 @@ import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.error.RefusedException;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
-import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
@@ -257,7 +257,7 @@ class CorrectedMigrationTest {
     /** Makes the journal one without a digest. */
     private void removeDigest() {
         UpgradeJournal earlier = new MemoryUpgradeJournal();
-        try (JournalSession session = earlier.open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession session = earlier.open(SimulatedCluster.ID)) {
             for (UpgradeRecord record : operator.journal.read(SimulatedCluster.ID)) {
                 Map<String, String> values = new TreeMap<>(record.values());
                 values.remove("settingsDigest");

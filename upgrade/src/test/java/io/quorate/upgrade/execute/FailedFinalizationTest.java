@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.error.RefusedException;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -90,7 +90,7 @@ class FailedFinalizationTest {
         Simulation current = simulation;
         simulation = current.with(new FaultyJournal(current.journal()) {
             @Override
-            void append(JournalSession session, UpgradeRecord record) {
+            void append(UpgradeJournalSession session, UpgradeRecord record) {
                 if (!record.value("action").equals("PROTOCOL_SETTING")) {
                     session.append(record);
                 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import java.util.List;
 
@@ -14,12 +14,12 @@ abstract class FaultyJournal implements UpgradeJournal {
         this.journal = journal;
     }
 
-    abstract void append(JournalSession session, UpgradeRecord record);
+    abstract void append(UpgradeJournalSession session, UpgradeRecord record);
 
     @Override
-    public JournalSession open(String clusterId) {
-        JournalSession session = journal.open(clusterId);
-        return new JournalSession() {
+    public UpgradeJournalSession open(String clusterId) {
+        UpgradeJournalSession session = journal.open(clusterId);
+        return new UpgradeJournalSession() {
             @Override
             public long token() {
                 return session.token();

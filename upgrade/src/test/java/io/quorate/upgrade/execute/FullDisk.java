@@ -2,8 +2,8 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.error.JournalException;
-import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import java.util.function.BooleanSupplier;
 
@@ -18,7 +18,7 @@ final class FullDisk extends FaultyJournal {
     }
 
     @Override
-    void append(JournalSession session, UpgradeRecord record) {
+    void append(UpgradeJournalSession session, UpgradeRecord record) {
         isFull = isFull || fills.getAsBoolean();
         if (isFull) {
             throw new JournalException("No space left on device", null);

@@ -3,7 +3,7 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.error.RefusedException;
 import io.quorate.upgrade.execute.HistoryJudge.Invariant;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -25,7 +25,7 @@ record HistoryCalls(Simulation simulation, HistoryTroubles troubles, HistoryJudg
         RollingUpgradeCoordinator.Builder coordinator = simulation
                 .with(new FaultyJournal(simulation.journal()) {
                     @Override
-                    void append(JournalSession session, UpgradeRecord entry) {
+                    void append(UpgradeJournalSession session, UpgradeRecord entry) {
                         troubles.noteJournalRecord();
                         session.append(entry);
                     }

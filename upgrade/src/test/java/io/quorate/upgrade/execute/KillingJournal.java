@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 
 /** A journal in whose n-th record the process ends: right before it is written, or right after. */
@@ -33,7 +33,7 @@ final class KillingJournal extends FaultyJournal {
     }
 
     @Override
-    void append(JournalSession session, UpgradeRecord record) {
+    void append(UpgradeJournalSession session, UpgradeRecord record) {
         left--;
         if (left <= 0 && moment == Moment.BEFORE) {
             throw new Killed();

@@ -9,6 +9,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,9 @@ class ListenerValuesTest {
         return UpgradePlanner.targeting(UpgradeRequest.restart()
                         .change(ConfigChange.of(change, Set.of()))
                         .build())
-                .plan(simulation.survey().toBuilder().brokerSettings(settings).build());
+                .plan(UpgradeSurveyBuilder.copyOf(simulation.survey())
+                        .brokerSettings(settings)
+                        .build());
     }
 
     @ParameterizedTest

@@ -15,7 +15,7 @@ import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SwapOrder;
@@ -761,7 +761,7 @@ class LostQuorumTest {
             Simulation whole = simulation;
             simulation = whole.with(new FaultyJournal(whole.journal()) {
                 @Override
-                void append(JournalSession session, UpgradeRecord record) {
+                void append(UpgradeJournalSession session, UpgradeRecord record) {
                     session.append(record);
                     if (record.kind() == kind && record.value("action").equals(action)) {
                         throw new KillingJournal.Killed();

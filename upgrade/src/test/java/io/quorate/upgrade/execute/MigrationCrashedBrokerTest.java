@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;

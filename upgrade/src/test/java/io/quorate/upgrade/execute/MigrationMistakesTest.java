@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
-import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.lifecycle.CommandZooKeeper;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.progress.UpgradeEvent;
@@ -55,7 +55,7 @@ class MigrationMistakesTest {
         assertThat(operator.run(Mode.ROLL, Outcome.BLOCKED).describe()).contains("including its chroot");
 
         assertThat(operator.calls).isEmpty();
-        try (JournalSession session = operator.journal.open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession session = operator.journal.open(SimulatedCluster.ID)) {
             assertThat(new RunJournal(session, cluster).isSettled()).isTrue();
         }
     }

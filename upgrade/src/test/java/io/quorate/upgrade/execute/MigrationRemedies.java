@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

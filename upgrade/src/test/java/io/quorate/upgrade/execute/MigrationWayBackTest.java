@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
@@ -207,7 +207,7 @@ class MigrationWayBackTest {
         } else {
             operator.journal = new FaultyJournal(operator.journal) {
                 @Override
-                void append(JournalSession session, UpgradeRecord record) {
+                void append(UpgradeJournalSession session, UpgradeRecord record) {
                     session.append(record);
                     if (record.value("action").equals("BACK_OUT")) {
                         throw new KillingJournal.Killed();
@@ -240,7 +240,7 @@ class MigrationWayBackTest {
     private void omitRecordsOfTheFlag() {
         operator.journal = new FaultyJournal(operator.journal) {
             @Override
-            void append(JournalSession session, UpgradeRecord record) {
+            void append(UpgradeJournalSession session, UpgradeRecord record) {
                 if (!record.value("of").startsWith("migration flag/")) {
                     session.append(record);
                 }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.upgrade.journal.JournalOwnershipException;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.NodeTiming;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -136,7 +136,7 @@ class NoDeadEndTest {
         simulation.start(plan).requireSuccess();
         UpgradePlan next = simulation.restart("num.io.threads", "5");
         assertThatThrownBy(() -> coordinator.start(next)).hasMessageContaining("abandon(reason)");
-        try (JournalSession owner = simulation.journal().open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession owner = simulation.journal().open(SimulatedCluster.ID)) {
             assertThat(owner.read()).isNotEmpty();
             assertThat(coordinator.status().orElseThrow().describe()).contains("ROLLED", "Next: Call finalizeUpgrade");
             assertThatThrownBy(() -> coordinator.abandon("busy")).isInstanceOf(JournalOwnershipException.class);

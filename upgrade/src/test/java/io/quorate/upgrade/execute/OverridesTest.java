@@ -19,7 +19,7 @@ import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
-import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseTable;
@@ -216,7 +216,7 @@ class OverridesTest {
         }
     }
 
-    private static Consumer<Simulation> surveyed(UnaryOperator<UpgradeSurvey.Builder> fault) {
+    private static Consumer<Simulation> surveyed(UnaryOperator<UpgradeSurveyBuilder> fault) {
         return simulation -> simulation.cluster().surroundings = fault;
     }
 

@@ -17,6 +17,7 @@ import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.PendingEdits;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -411,7 +412,7 @@ class PendingEditsTest {
         runWith(Map.of("inter.broker.protocol.version", protocol));
         cluster.node(1).installed = KafkaVersion.of(release);
         UpgradeSurvey survey = cluster.surroundings
-                .apply(UpgradeSurvey.builder(cluster.observe(), Era.ZOOKEEPER)
+                .apply(new UpgradeSurveyBuilder(cluster.observe(), Era.ZOOKEEPER)
                         .versions(simulation.survey().versions()))
                 .build();
 

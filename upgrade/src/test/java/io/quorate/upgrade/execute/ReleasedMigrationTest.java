@@ -9,8 +9,8 @@ import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
-import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.plan.Roll;
@@ -42,9 +42,9 @@ class ReleasedMigrationTest {
     void everyRecordIsReadWhole(String name, String cluster) throws IOException {
         ReleasedFile journal = ReleasedFile.of(name);
         Path again = directory.resolve("again");
-        try (JournalSession from =
+        try (UpgradeJournalSession from =
                         FileUpgradeJournal.in(journal.copyTo(directory)).open(cluster);
-                JournalSession to = FileUpgradeJournal.in(again).open(cluster)) {
+                UpgradeJournalSession to = FileUpgradeJournal.in(again).open(cluster)) {
             from.read().forEach(to::append);
         }
 
@@ -145,13 +145,13 @@ class ReleasedMigrationTest {
     }
 
     private static List<UpgradeRecord> read(UpgradeJournal journal) {
-        try (JournalSession session = journal.open(CLUSTER)) {
+        try (UpgradeJournalSession session = journal.open(CLUSTER)) {
             return session.read();
         }
     }
 
     private static void append(UpgradeJournal journal, List<UpgradeRecord> records) {
-        try (JournalSession session = journal.open(CLUSTER)) {
+        try (UpgradeJournalSession session = journal.open(CLUSTER)) {
             records.forEach(session::append);
         }
     }

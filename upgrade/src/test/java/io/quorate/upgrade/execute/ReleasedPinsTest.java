@@ -7,7 +7,7 @@ import io.quorate.architecture.ReleasedFile;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.json.UpgradePlanJson;
 import io.quorate.upgrade.plan.Roll;
@@ -51,7 +51,7 @@ class ReleasedPinsTest {
     @ValueSource(strings = {"upgrade-journal-pins", "upgrade-journal-defaults"})
     void everyRecordIsReadWhole(String name) throws IOException {
         Path again = directory.resolve("again");
-        try (JournalSession session = FileUpgradeJournal.in(again).open(CLUSTER)) {
+        try (UpgradeJournalSession session = FileUpgradeJournal.in(again).open(CLUSTER)) {
             records(name).forEach(session::append);
         }
 

@@ -9,8 +9,8 @@ import io.quorate.architecture.ReleasedFile;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
-import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.json.UpgradePlanJson;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -54,7 +54,7 @@ class ReleasedRestartTest {
     @ValueSource(strings = {"upgrade-journal-killed", "upgrade-journal-ended"})
     void everyRecordIsReadWhole(String name) throws IOException {
         Path again = directory.resolve("again");
-        try (JournalSession session = FileUpgradeJournal.in(again).open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession session = FileUpgradeJournal.in(again).open(SimulatedCluster.ID)) {
             open(name).read(SimulatedCluster.ID).forEach(session::append);
         }
 
@@ -109,7 +109,7 @@ class ReleasedRestartTest {
     @Test
     void aRunThatAReleaseHasAbandonedIsNotAborted() throws IOException {
         UpgradeJournal released = open("upgrade-journal-ended");
-        try (JournalSession session = released.open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession session = released.open(SimulatedCluster.ID)) {
             session.append(new UpgradeRecord(
                     Instant.EPOCH,
                     UpgradeRecord.Kind.ENDED,
@@ -243,12 +243,12 @@ class ReleasedRestartTest {
 
     /** Brings the cluster to the journal's state under the same run id, which names the saved configs. */
     private void runUntilStopped(int node, UpgradeRecord begun, UpgradePlan plan) {
-        try (JournalSession session = simulation.journal().open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession session = simulation.journal().open(SimulatedCluster.ID)) {
             session.append(begun);
         }
         UpgradeJournal killing = new FaultyJournal(simulation.journal()) {
             @Override
-            void append(JournalSession session, UpgradeRecord record) {
+            void append(UpgradeJournalSession session, UpgradeRecord record) {
                 if (!simulation.cluster().node(node).running) {
                     throw new KillingJournal.Killed();
                 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.architecture.Golden;
 import io.quorate.error.RefusedException;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.json.UpgradePlanJson;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -125,7 +125,7 @@ class ResumeTest {
     private void killAfter(UpgradePlan plan, UpgradeRecord.Kind kind, String action) {
         Simulation dying = simulation.with(new FaultyJournal(simulation.journal()) {
             @Override
-            void append(JournalSession session, UpgradeRecord record) {
+            void append(UpgradeJournalSession session, UpgradeRecord record) {
                 session.append(record);
                 if (record.kind() == kind && record.value("action").equals(action)) {
                     throw new KillingJournal.Killed();

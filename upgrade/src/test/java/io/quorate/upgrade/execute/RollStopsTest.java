@@ -11,7 +11,7 @@ import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.ClusterGateway;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -81,7 +81,7 @@ class RollStopsTest {
     void aNodeThatRejoinsWithTheWrongReleaseEndsTheRun(String release) {
         Simulation wrongRelease = simulation.with(new FaultyJournal(simulation.journal()) {
             @Override
-            void append(JournalSession session, UpgradeRecord record) {
+            void append(UpgradeJournalSession session, UpgradeRecord record) {
                 session.append(record);
                 cluster.nodes.values().stream()
                         .filter(node -> !node.running)
@@ -150,7 +150,7 @@ class RollStopsTest {
         AtomicBoolean hasHappened = new AtomicBoolean();
         return simulation.with(new FaultyJournal(simulation.journal()) {
             @Override
-            void append(JournalSession session, UpgradeRecord record) {
+            void append(UpgradeJournalSession session, UpgradeRecord record) {
                 session.append(record);
                 cluster.nodes.values().stream()
                         .filter(node -> record.values().containsValue(node.startId()))

@@ -17,6 +17,7 @@ import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
@@ -248,7 +249,7 @@ class RollbackMatrixTest {
                 .orElseThrow()
                 .forEach((node, broker) -> reported.put(node, broker.values()));
         return UpgradePlanner.targeting(request.build())
-                .plan(simulation.survey().toBuilder()
+                .plan(UpgradeSurveyBuilder.copyOf(simulation.survey())
                         .brokerSettings(reported)
                         .oldestRecords(simulation.cluster().observeOldestRecords())
                         .build());

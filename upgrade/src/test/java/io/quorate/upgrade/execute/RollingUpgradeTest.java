@@ -9,7 +9,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.error.RefusedException;
 import io.quorate.upgrade.journal.JournalOwnershipException;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.Parallelism;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -112,7 +112,7 @@ class RollingUpgradeTest {
     void refusesASecondCoordinator() {
         Simulation simulation = Simulation.small();
         UpgradePlan plan = simulation.plan();
-        try (JournalSession other = simulation.journal().open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession other = simulation.journal().open(SimulatedCluster.ID)) {
             assertThat(other.token()).isPositive();
             assertThatThrownBy(() -> simulation.coordinator().build().start(plan))
                     .isInstanceOf(JournalOwnershipException.class);

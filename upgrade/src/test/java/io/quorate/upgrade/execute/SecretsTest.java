@@ -12,8 +12,8 @@ import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.secret.PlanDigestCache;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
-import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.json.UpgradePlanJson;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -207,7 +207,7 @@ class SecretsTest {
         List<UpgradeRecord> records = simulation.journal().read(SimulatedCluster.ID);
         String runId = records.getFirst().value("runId");
         UpgradeJournal files = FileUpgradeJournal.in(directory);
-        try (JournalSession released = files.open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession released = files.open(SimulatedCluster.ID)) {
             String key = "simulated KRAFT to restart, nodes [1, 2, 3], set " + KEY + "=" + VALUE;
             released.append(new UpgradeRecord(
                     Instant.EPOCH,
@@ -223,7 +223,7 @@ class SecretsTest {
         long lines = Files.readString(file()).lines().count();
         assertThat(Files.readString(file())).contains(SECRET);
 
-        try (JournalSession migrated = files.open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession migrated = files.open(SimulatedCluster.ID)) {
             assertThat(migrated.read()).hasSize((int) lines);
         }
         UpgradeResult resumed = simulation.with(files).start(plan);
@@ -246,7 +246,7 @@ class SecretsTest {
         SortedMap<String, String> facts = new TreeMap<>(both.facts());
         facts.replaceAll((subject, value) -> subject.startsWith(plugin) ? "set to gold" : value);
         String ticket = JsonWriter.lines(PlanFacts.beginJson(true, facts));
-        try (JournalSession released = simulation.journal().open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession released = simulation.journal().open(SimulatedCluster.ID)) {
             released.append(new UpgradeRecord(
                     Instant.EPOCH,
                     UpgradeRecord.Kind.RUN_BEGUN,

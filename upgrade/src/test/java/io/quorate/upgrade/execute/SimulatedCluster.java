@@ -28,6 +28,7 @@ import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.PinChange;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -116,7 +117,7 @@ final class SimulatedCluster implements PartialGateway, Time {
     /** Adds what the simulation does not model, such as configs and disks. */
     UnaryOperator<ClusterState.Builder> details = state -> state;
 
-    UnaryOperator<UpgradeSurvey.Builder> surroundings = survey -> survey;
+    UnaryOperator<UpgradeSurveyBuilder> surroundings = survey -> survey;
 
     /** Dynamic configs, by {@code cluster/KEY} or {@code NODE_ID/KEY}. */
     final Map<String, String> dynamic = new TreeMap<>();
@@ -340,7 +341,7 @@ final class SimulatedCluster implements PartialGateway, Time {
         Map<Integer, DetectedVersion> versions = new TreeMap<>();
         nodes.forEach((id, node) -> versions.put(id, DetectedVersion.ofExact(id, node.runs, "simulated")));
         return surroundings
-                .apply(UpgradeSurvey.builder(observe(), voters().isEmpty() ? Era.ZOOKEEPER : Era.KRAFT)
+                .apply(new UpgradeSurveyBuilder(observe(), voters().isEmpty() ? Era.ZOOKEEPER : Era.KRAFT)
                         .versions(versions))
                 .build();
     }

@@ -16,7 +16,7 @@ import io.quorate.topology.QuorumKind;
 import io.quorate.topology.TopologyChange;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.PreflightCheck;
@@ -59,7 +59,7 @@ final class SimulatedRetention extends RetentionScene {
     SimulatedRetention copy() {
         SimulatedRetention copy = new SimulatedRetention(state());
         BROKERS.forEach(broker -> copy.cluster.node(broker).starts = cluster.node(broker).starts);
-        try (JournalSession session = copy.simulation.journal().open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession session = copy.simulation.journal().open(SimulatedCluster.ID)) {
             simulation.journal().read(SimulatedCluster.ID).forEach(session::append);
         }
         return copy;

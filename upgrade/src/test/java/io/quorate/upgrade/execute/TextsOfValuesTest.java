@@ -7,6 +7,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.ConfigProblem;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.NodeSettings;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -56,7 +57,8 @@ class TextsOfValuesTest {
 
         assertThat(plan.request().toString()).contains(plan.request().voters()).doesNotContain(PASSWORD);
         assertThat(plan.toString()).contains(plan.clusterId()).doesNotContain(PASSWORD);
-        assertThat(List.of(plan.survey(), plan.settings(), plan.preflight()).toString())
+        assertThat(List.of(plan.survey(), MigrationSettings.of(plan), plan.preflight())
+                        .toString())
                 .doesNotContain(PASSWORD);
     }
 

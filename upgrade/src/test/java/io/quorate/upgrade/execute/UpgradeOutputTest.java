@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.error.RefusedException;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.journal.UpgradeRecord.Kind;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -129,7 +129,7 @@ class UpgradeOutputTest {
 
     @Test
     void statusOfAMigrationThatAnEarlierReleaseRecorded() {
-        try (JournalSession session = simulation.journal().open(SimulatedCluster.ID)) {
+        try (UpgradeJournalSession session = simulation.journal().open(SimulatedCluster.ID)) {
             String key = "simulated from ZooKeeper to KRaft, controllers 11@c1:9093";
             session.append(new UpgradeRecord(Instant.EPOCH, Kind.RUN_BEGUN, Map.of("runId", "r", "plan", key)));
             session.append(new UpgradeRecord(Instant.EPOCH, Kind.ENDED, Map.of("outcome", "BLOCKED", "why", "A. B.")));

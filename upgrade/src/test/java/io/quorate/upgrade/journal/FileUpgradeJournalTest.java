@@ -34,17 +34,17 @@ class FileUpgradeJournalTest {
     @Test
     void givesEachOwnerAHigherToken() {
         long first;
-        try (JournalSession session = open()) {
+        try (UpgradeJournalSession session = open()) {
             first = session.token();
         }
-        try (JournalSession session = open()) {
+        try (UpgradeJournalSession session = open()) {
             assertThat(session.token()).isGreaterThan(first);
         }
     }
 
     @Test
     void refusesASecondOwner() {
-        try (JournalSession session = open()) {
+        try (UpgradeJournalSession session = open()) {
             assertThat(session.read()).isEmpty();
             assertThatThrownBy(this::open)
                     .isInstanceOf(JournalOwnershipException.class)
@@ -55,7 +55,7 @@ class FileUpgradeJournalTest {
 
     @Test
     void refusesToWriteForAnOwnerWhoseTokenIsOld() throws IOException {
-        try (JournalSession session = open()) {
+        try (UpgradeJournalSession session = open()) {
             Files.writeString(file("token"), String.valueOf(session.token() + 1));
 
             assertThatThrownBy(() -> session.append(FIRST)).isInstanceOf(JournalOwnershipException.class);
@@ -105,13 +105,13 @@ class FileUpgradeJournalTest {
 
     @Test
     void staysInItsDirectoryWhateverTheIdIs() {
-        try (JournalSession session = FileUpgradeJournal.in(directory).open("../../etc")) {
+        try (UpgradeJournalSession session = FileUpgradeJournal.in(directory).open("../../etc")) {
             session.append(FIRST);
         }
         assertThat(directory).isDirectoryContaining(path -> path.endsWith("%2E%2E%2F%2E%2E%2Fetc"));
     }
 
-    private JournalSession open() {
+    private UpgradeJournalSession open() {
         return FileUpgradeJournal.in(directory).open("cluster-1");
     }
 
@@ -120,13 +120,13 @@ class FileUpgradeJournalTest {
     }
 
     private void write(UpgradeRecord... records) {
-        try (JournalSession session = open()) {
+        try (UpgradeJournalSession session = open()) {
             List.of(records).forEach(session::append);
         }
     }
 
     private List<UpgradeRecord> read() {
-        try (JournalSession session = open()) {
+        try (UpgradeJournalSession session = open()) {
             return session.read();
         }
     }

@@ -41,7 +41,7 @@ class ReleasedRecordsTest {
 
         List<UpgradeRecord> records =
                 FileUpgradeJournal.in(released.copyTo(directory)).read(CLUSTER);
-        try (JournalSession session = FileUpgradeJournal.in(again).open(CLUSTER)) {
+        try (UpgradeJournalSession session = FileUpgradeJournal.in(again).open(CLUSTER)) {
             records.forEach(session::append);
         }
 

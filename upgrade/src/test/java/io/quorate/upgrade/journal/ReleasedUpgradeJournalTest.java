@@ -55,7 +55,7 @@ class ReleasedUpgradeJournalTest {
     void keepsEveryRecordAndGivesAHigherToken(String name) throws IOException {
         List<UpgradeRecord> records = read(name);
         Path again = directory.resolve("again");
-        try (JournalSession session = FileUpgradeJournal.in(again).open(CLUSTER)) {
+        try (UpgradeJournalSession session = FileUpgradeJournal.in(again).open(CLUSTER)) {
             records.forEach(session::append);
         }
 
@@ -66,7 +66,7 @@ class ReleasedUpgradeJournalTest {
 
     private List<UpgradeRecord> read(String name) throws IOException {
         Path copy = ReleasedFile.of(release + "/" + name).copyTo(directory);
-        try (JournalSession session = FileUpgradeJournal.in(copy).open(CLUSTER)) {
+        try (UpgradeJournalSession session = FileUpgradeJournal.in(copy).open(CLUSTER)) {
             assertThat(session.token()).isEqualTo(2);
             return session.read();
         }

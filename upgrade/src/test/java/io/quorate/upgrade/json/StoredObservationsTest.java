@@ -11,6 +11,7 @@ import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightReport;
+import io.quorate.upgrade.plan.internal.Observations;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
@@ -36,7 +37,7 @@ class StoredObservationsTest {
     @ParameterizedTest
     @MethodSource("gaps")
     void anUnreadPartKeepsTheKindOfItsGap(Gap gap) {
-        Observation written = Observation.unread(gap);
+        Observation written = Observations.unread(gap);
 
         Observation read = StoredObservations.parse(PreflightCheck.REDUNDANCY, written.line());
 
@@ -49,7 +50,7 @@ class StoredObservationsTest {
     @Test
     void aWrongSettingIsInvalidEvenIfOtherSettingsWereNotRead() {
         Observation wrong = StoredObservations.parse(PreflightCheck.CONFIGS, "change before: node 1: a is too low");
-        PreflightFinding finding = failed(PreflightCheck.CONFIGS, wrong, Observation.unread(gaps().getFirst()));
+        PreflightFinding finding = failed(PreflightCheck.CONFIGS, wrong, Observations.unread(gaps().getFirst()));
 
         assertThat(finding.kind()).isEqualTo(Problem.Kind.INVALID);
         assertThat(finding.saw()).startsWith("change before: node 1: a is too low");
@@ -62,7 +63,7 @@ class StoredObservationsTest {
 
     @Test
     void aLossKeepsItsCauseAndItsTopics() {
-        Observation written = Observation.loss("topics inherit retention.ms=1 instead of 2", "records are deleted")
+        Observation written = Observations.loss("topics inherit retention.ms=1 instead of 2", "records are deleted")
                 .affecting(List.of("a", "b"));
 
         Observation read = StoredObservations.parse(

@@ -7,9 +7,13 @@ import io.quorate.problem.Finding.Level;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.lifecycle.ConfigProblem;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
+import io.quorate.upgrade.plan.internal.Observations;
+import io.quorate.upgrade.plan.internal.waves.GateReason;
+import io.quorate.upgrade.plan.internal.waves.GateVerdict;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.KnownIssue;
+import io.quorate.upgrade.version.ReleaseLine;
 import io.quorate.upgrade.version.ReleaseTable;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +37,7 @@ class FindingLevelTest {
         PreflightFinding finding = new PreflightFinding(
                 PreflightCheck.DISK,
                 severity,
-                Observation.plain(List.of("a", "b")),
+                Observations.plain(List.of("a", "b")),
                 "Fix it.",
                 overridden ? Optional.of("why") : Optional.empty());
 
@@ -46,11 +50,11 @@ class FindingLevelTest {
     @ValueSource(strings = {"4.2.0", "4.3.0"})
     void aKnownIssueIsAnErrorExactlyIfItBlocksThePlan(String release) {
         KafkaVersion target = KafkaVersion.of(release);
-        UpgradeSurvey survey = RestartWavesTest.rackAware(3, 3)
+        UpgradeSurvey survey = Sketch.rackAware(3, 3)
                 .level("metadata.version", 27)
                 .survey(Era.KRAFT, "4.1.2")
                 .build();
-        List<KnownIssue> issues = ReleaseTable.builtIn().issues(survey.oldestRelease(), target, Era.KRAFT);
+        List<KnownIssue> issues = ReleaseTable.builtIn().issues(Optional.of(ReleaseLine.of("4.1")), target, Era.KRAFT);
 
         UpgradePlan plan =
                 UpgradePlanner.targeting(UpgradeRequest.to(target).build()).plan(survey);

@@ -24,12 +24,12 @@ public final class PlanSamples {
 
     /** Nine brokers in three racks and three controllers, all well. */
     public static UpgradePlan racked() {
-        return plan(RestartWavesTest.rackAware(9, 100).level("metadata.version", 29));
+        return plan(Sketch.rackAware(9, 100).level("metadata.version", 29));
     }
 
     /** The same with a topic that has one replica. */
     public static UpgradePlan blocked() {
-        return plan(RestartWavesTest.rackAware(9, 100)
+        return plan(Sketch.rackAware(9, 100)
                 .level("metadata.version", 29)
                 .topic("t<one>", 1)
                 .partition("t<one>", 1));
@@ -37,6 +37,6 @@ public final class PlanSamples {
 
     /** So many brokers in a rack that a wave is full. */
     public static UpgradePlan large() {
-        return plan(RestartWavesTest.rackAware(120, 300).level("metadata.version", 29));
+        return plan(Sketch.rackAware(120, 300).level("metadata.version", 29));
     }
 }

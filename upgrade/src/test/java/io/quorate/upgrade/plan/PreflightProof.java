@@ -32,7 +32,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Takes a real cluster to the edge of the preflight checks and then over it. {@link NearMissTest} does so with models for every check.
+ * Takes a real cluster to the edge of the preflight checks and then over it. {@code NearMissTest} does so with models for every check.
  *
  * <pre>.ci/bench upgrade io.quorate.upgrade.plan.PreflightProof</pre>
  */

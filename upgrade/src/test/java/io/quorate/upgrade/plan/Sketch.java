@@ -12,6 +12,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -22,14 +23,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /** A cluster drawn by hand: brokers in racks, controllers, partitions with their ISR. */
-final class Sketch {
-    static final Instant NOW = Instant.parse("2026-11-21T08:00:00Z");
+public final class Sketch {
+    public static final Instant NOW = Instant.parse("2026-11-21T08:00:00Z");
 
     private final Map<Integer, String> racks = new TreeMap<>();
     private final Map<String, Topic.Builder> topics = new TreeMap<>();
@@ -45,7 +47,7 @@ final class Sketch {
     private int leader = -1;
 
     /** Brokers 1 to {@code count}, in racks a, b, c in turn. */
-    static Sketch ofBrokers(int count) {
+    public static Sketch ofBrokers(int count) {
         Sketch sketch = new Sketch();
         for (int id = 1; id <= count; id++) {
             sketch.racks.put(id, String.valueOf((char) ('a' + (id - 1) % 3)));
@@ -54,7 +56,7 @@ final class Sketch {
     }
 
     /** The first is the active one; all are caught up. */
-    Sketch voters(int... ids) {
+    public Sketch voters(int... ids) {
         leader = ids[0];
         for (int id : ids) {
             voters.put(id, Duration.ZERO);
@@ -62,42 +64,42 @@ final class Sketch {
         return this;
     }
 
-    Sketch behind(int voter, Duration by) {
+    public Sketch behind(int voter, Duration by) {
         voters.put(voter, by);
         return this;
     }
 
     /** An observer of the quorum that is not a broker. */
-    Sketch observer(int id, Duration behind) {
+    public Sketch observer(int id, Duration behind) {
         otherObservers.add(replica(id, behind));
         return this;
     }
 
-    Sketch leader(int id) {
+    public Sketch leader(int id) {
         leader = id;
         return this;
     }
 
-    Sketch fenced(int id) {
+    public Sketch fenced(int id) {
         fenced.add(id);
         return this;
     }
 
-    Sketch level(String feature, int level) {
+    public Sketch level(String feature, int level) {
         levels.put(feature, level);
         return this;
     }
 
-    Sketch clusterDefault(String key, String value) {
+    public Sketch clusterDefault(String key, String value) {
         clusterDefaults.put(key, value);
         return this;
     }
 
-    Sketch brokerConfig(int id, String key, String value) {
+    public Sketch brokerConfig(int id, String key, String value) {
         return brokerConfig(id, key, new ConfigValue(value, ConfigValue.Source.STATIC_BROKER));
     }
 
-    Sketch brokerConfig(int id, String key, ConfigValue value) {
+    public Sketch brokerConfig(int id, String key, ConfigValue value) {
         Map<String, ConfigValue> values = new HashMap<>();
         ConfigSet before = brokerConfigs.get(id);
         if (before != null) {
@@ -108,30 +110,30 @@ final class Sketch {
         return this;
     }
 
-    Sketch topic(String name, int minInSyncReplicas) {
+    public Sketch topic(String name, int minInSyncReplicas) {
         topics.put(name, name.equals("__consumer_offsets") ? Topic.builder(name).internal() : Topic.builder(name));
         minIsr.put(name, minInSyncReplicas);
         return this;
     }
 
-    Sketch topicWithInheritedMinIsr(String name) {
+    public Sketch topicWithInheritedMinIsr(String name) {
         topics.put(name, Topic.builder(name));
         topicConfigs.put(
                 name, new ConfigSet(Map.of("min.insync.replicas", new ConfigValue("1", ConfigValue.Source.DEFAULT))));
         return this;
     }
 
-    Sketch topicConfig(String name, String key, String value) {
+    public Sketch topicConfig(String name, String key, String value) {
         topicConfigs.put(name, new ConfigSet(Map.of(key, new ConfigValue(value, ConfigValue.Source.DYNAMIC_TOPIC))));
         return this;
     }
 
     /** The next partition of a topic, with every replica in sync. */
-    Sketch partition(String topic, Integer... replicas) {
+    public Sketch partition(String topic, Integer... replicas) {
         return partition(topic, List.of(replicas), List.of(replicas));
     }
 
-    Sketch partition(String topic, List<Integer> replicas, List<Integer> isr) {
+    public Sketch partition(String topic, List<Integer> replicas, List<Integer> isr) {
         int index = partitions.merge(topic, 1, Integer::sum) - 1;
         java.util.Objects.requireNonNull(topics.get(topic))
                 .partition(Partition.builder(index)
@@ -142,11 +144,11 @@ final class Sketch {
         return this;
     }
 
-    ClusterState state() {
+    public ClusterState state() {
         return builder().build();
     }
 
-    ClusterState.Builder builder() {
+    public ClusterState.Builder builder() {
         List<Broker> brokers = new ArrayList<>();
         racks.forEach((id, rack) ->
                 brokers.add(new Broker(id, new Endpoint("localhost", 9000 + id), rack, fenced.contains(id))));
@@ -190,11 +192,26 @@ final class Sketch {
     }
 
     /** A survey in which every node runs the same release. */
-    UpgradeSurvey.Builder survey(Era era, String release) {
+    public UpgradeSurveyBuilder survey(Era era, String release) {
         Map<Integer, DetectedVersion> versions = new TreeMap<>();
         Set<Integer> all = new TreeSet<>(racks.keySet());
         all.addAll(voters.keySet());
         all.forEach(id -> versions.put(id, DetectedVersion.ofExact(id, KafkaVersion.of(release), "the test says so")));
-        return UpgradeSurvey.builder(state(), era).versions(versions);
+        return new UpgradeSurveyBuilder(state(), era).versions(versions);
+    }
+
+    /** Three replicas in three racks, as Kafka places them. */
+    public static Sketch rackAware(int brokers, int partitions) {
+        Sketch sketch = ofBrokers(brokers).voters(1001, 1002, 1003).topic("t", 2);
+        Random random = new Random(7);
+        int perRack = brokers / 3;
+        for (int i = 0; i < partitions; i++) {
+            sketch.partition(
+                    "t",
+                    1 + 3 * random.nextInt(perRack),
+                    2 + 3 * random.nextInt(perRack),
+                    3 + 3 * random.nextInt(perRack));
+        }
+        return sketch;
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep.Reversibility;
 import io.quorate.upgrade.plan.PointOfNoReturn.Where;
 import io.quorate.upgrade.plan.UpgradeRequest.CanaryRule;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.report.UpgradePlanReport;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -233,7 +234,7 @@ class UpgradePlannerTest {
     void doesNotGoBackTo33OnSeveralLogDirs() {
         Sketch sketch = combined(7);
         LogDir dir = new LogDir("/data", Optional.empty(), Optional.empty(), Map.of());
-        UpgradeSurvey survey = UpgradeSurvey.builder(
+        UpgradeSurvey survey = new UpgradeSurveyBuilder(
                         sketch.builder()
                                 .logDirs(Observed.present(Map.of(1, List.of(dir, dir))))
                                 .build(),
@@ -360,7 +361,7 @@ class UpgradePlannerTest {
     @ParameterizedTest
     @CsvSource({"FIRST_OF_EACH_ROLE, 4", "NONE, 3"})
     void thirtyBrokersInThreeRacksTakeThreeRoundsAndACanary(CanaryRule canary, int rounds) {
-        Sketch sketch = RestartWavesTest.rackAware(30, 1000).level("metadata.version", 29);
+        Sketch sketch = Sketch.rackAware(30, 1000).level("metadata.version", 29);
         UpgradePlan plan = plan(
                 sketch,
                 "4.2.2",
@@ -378,7 +379,7 @@ class UpgradePlannerTest {
     void theSameSurveyGivesTheSamePlan() {
         UpgradeRequest request =
                 UpgradeRequest.to(V43).parallelism(Parallelism.acrossRacks(5)).build();
-        Sketch sketch = RestartWavesTest.rackAware(9, 100).level("metadata.version", 29);
+        Sketch sketch = Sketch.rackAware(9, 100).level("metadata.version", 29);
 
         assertThat(plan(sketch, "4.2.2", request).describe())
                 .isEqualTo(plan(sketch, "4.2.2", request).describe());

@@ -33,7 +33,7 @@ class MutualTlsControllerIT {
                 .start()) {
             var gateway = new AdminGateway(
                     FeatureContext.withDefaults(cluster.admin()),
-                    Quorate.using(cluster.admin()).claims(),
+                    Quorate.using(cluster.admin()),
                     new TestClusterLifecycle(cluster),
                     Optional.empty());
             int port = cluster.node(1).controllerEndpoint().orElseThrow().port();

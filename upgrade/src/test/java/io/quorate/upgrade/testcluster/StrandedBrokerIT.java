@@ -10,7 +10,7 @@ import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
 import java.util.HashSet;

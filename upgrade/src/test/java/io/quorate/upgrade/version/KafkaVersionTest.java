@@ -33,13 +33,6 @@ class KafkaVersionTest {
         assertThat(KafkaVersion.of("4.0.1").isAtLeast(KafkaVersion.of("4.0.0"))).isTrue();
     }
 
-    @Test
-    void tellsAPatchFromAnUpgrade() {
-        assertThat(KafkaVersion.of("4.3.0").isPatchOf(KafkaVersion.of("4.3.1"))).isTrue();
-        assertThat(KafkaVersion.of("4.2.1").isPatchOf(KafkaVersion.of("4.3.1"))).isFalse();
-        assertThat(KafkaVersion.of("3.3.1").isPatchOf(KafkaVersion.of("4.3.1"))).isFalse();
-    }
-
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -16,7 +16,7 @@ class ReleaseTableTest {
     private static final ReleaseTable TABLE = ReleaseTable.builtIn();
 
     private static String cell(Map<String, String> row, String column) {
-        return ReleaseData.text(row, column);
+        return CsvResource.cell(row, column);
     }
 
     @Test

@@ -14,7 +14,7 @@ import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.VisibilityGuard;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
-import io.quorate.upgrade.migration.state.ZooKeeperTexts;
+import io.quorate.upgrade.migration.plan.internal.ZooKeeperTexts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

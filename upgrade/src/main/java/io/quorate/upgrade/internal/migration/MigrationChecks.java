@@ -15,8 +15,9 @@ import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.internal.InterBrokerAccess;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
+import io.quorate.upgrade.migration.plan.internal.ZooKeeperTexts;
 import io.quorate.upgrade.migration.state.MigrationSigns;
-import io.quorate.upgrade.migration.state.ZooKeeperTexts;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import java.util.ArrayList;
@@ -99,7 +100,9 @@ final class MigrationChecks {
                 .map(PreflightFinding::describe)
                 .toList());
         return new MigrationScope(
-                freshPlan.get(), scope.brokers(), freshPlan.get().settings().zooKeeper());
+                freshPlan.get(),
+                scope.brokers(),
+                MigrationSettings.of(freshPlan.get()).zooKeeper());
     }
 
     /**
@@ -193,7 +196,7 @@ final class MigrationChecks {
     private static List<String> describeMissingInterBrokerSettings(
             MigrationPlan plan, int node, Map<String, String> reported) {
         Map<String, String> settings =
-                new TreeMap<>(plan.settings().controller(node).set());
+                new TreeMap<>(MigrationSettings.of(plan).controller(node).set());
         // If the plan's settings are not enough, add those that the controller reports. The plan cannot see its file.
         if (!new InterBrokerAccess(plan.survey().settings(), settings)
                 .certainlyMissing()
@@ -226,7 +229,7 @@ final class MigrationChecks {
      */
     private static List<String> describeSettingDifferences(MigrationScope scope, int node, Map<String, String> actual) {
         List<String> differences = new ArrayList<>();
-        scope.plan().settings().controller(node).set().forEach((key, wanted) -> {
+        MigrationSettings.of(scope.plan()).controller(node).set().forEach((key, wanted) -> {
             boolean isMechanism = key.equals("sasl.mechanism.inter.broker.protocol") && !wanted.contains("${");
             if ((ControllerConfigs.CLUSTER_BEHAVIOR_KEYS.contains(key) || isMechanism)
                     && !actual.getOrDefault(key, wanted.strip()).equalsIgnoreCase(wanted.strip())) {

@@ -7,7 +7,7 @@ import io.quorate.upgrade.internal.run.RestartRecorder;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
-import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.migration.plan.internal.MigrationStep;
 import io.quorate.upgrade.plan.Roll;
 import java.util.Map;
 import java.util.Optional;

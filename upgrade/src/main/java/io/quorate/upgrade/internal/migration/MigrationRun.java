@@ -13,7 +13,7 @@ import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
-import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.migration.plan.internal.MigrationStep;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.MigrationSigns;

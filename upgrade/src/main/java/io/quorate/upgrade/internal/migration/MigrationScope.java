@@ -12,6 +12,7 @@ import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationSurvey;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +42,7 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
                         .filter(status -> !status.isStopped())
                         .isPresent())
                 .forEach(brokers::add);
-        return new MigrationScope(plan, brokers, plan.settings().zooKeeper());
+        return new MigrationScope(plan, brokers, MigrationSettings.of(plan).zooKeeper());
     }
 
     /** Reads the cluster, and returns the scope of the brokers that are registered, have a replica, or are in this scope and still run. */

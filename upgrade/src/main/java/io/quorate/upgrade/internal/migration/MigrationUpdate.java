@@ -11,7 +11,7 @@ import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.LifecycleException;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.List;
@@ -81,7 +81,7 @@ final class MigrationUpdate implements NodeUpdate {
         if (roll.purpose() == stepPurpose) {
             lifecycle.keepSettings(fence, nodeId, savedFileName(context, stepPurpose));
         }
-        MigrationSettings settings = scope.plan().settings();
+        MigrationSettings settings = MigrationSettings.of(scope.plan());
         String protocol = scope.plan().protocol();
         switch (roll.purpose()) {
             case MIGRATION_MODE -> lifecycle.applyConfig(fence, nodeId, settings.intoMigration(nodeId, protocol));
@@ -114,7 +114,7 @@ final class MigrationUpdate implements NodeUpdate {
     private void removeZooKeeperSettings(RunContext context, int controller) {
         MigrationJournal journal = new MigrationJournal(context.journal());
         ConfigChange change = new SnapshotInterval(context, scope, controller)
-                .withOperatorsValue(scope.plan().settings().finalized());
+                .withOperatorsValue(MigrationSettings.of(scope.plan()).finalized());
         Runnable write = () -> context.lifecycle().applyConfig(context.journal().fence(), controller, change);
         boolean mayHaveBeenWritten = journal.mayLackFlag(controller);
         journal.recordFlagRemoval(controller);
@@ -131,7 +131,7 @@ final class MigrationUpdate implements NodeUpdate {
         if (!context.plan().brokerIds().contains(nodeId)) {
             return ConfigChange.NONE;
         }
-        MigrationSettings settings = scope.plan().settings();
+        MigrationSettings settings = MigrationSettings.of(scope.plan());
         return roll.purpose() == Roll.Purpose.KRAFT_MODE || roll.purpose() == Roll.Purpose.BACK_TO_MIGRATION_MODE
                 ? settings.intoKraft(nodeId)
                 : settings.intoMigration(nodeId, scope.plan().protocol());
@@ -176,8 +176,7 @@ final class MigrationUpdate implements NodeUpdate {
         if (roll.purpose() != Roll.Purpose.MIGRATION_MODE) {
             return ConfigChange.NONE;
         }
-        Map<String, String> set = new TreeMap<>(scope.plan()
-                .settings()
+        Map<String, String> set = new TreeMap<>(MigrationSettings.of(scope.plan())
                 .intoMigration(nodeId, scope.plan().protocol())
                 .set());
         set.keySet().retainAll(scope.plan().request().brokerSettings().keySet());

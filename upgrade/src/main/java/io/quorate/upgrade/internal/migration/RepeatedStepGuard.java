@@ -3,7 +3,7 @@ package io.quorate.upgrade.internal.migration;
 
 import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.migration.plan.internal.MigrationStep;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import java.util.List;
 

@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,7 @@ record SnapshotInterval(RunContext context, MigrationScope scope, int controller
 
     /** Must precede each write of the plan's settings to the controller's file. */
     void saveOperatorsValue() {
-        if (scope.plan().settings().finalized().unset().contains(KEY)) {
+        if (MigrationSettings.of(scope.plan()).finalized().unset().contains(KEY)) {
             readOperatorsValue()
                     .ifPresent(value -> context.journal()
                             .recordIntent(JournalKey.snapshotInterval(controller), Map.of("value", value)));
@@ -44,7 +45,9 @@ record SnapshotInterval(RunContext context, MigrationScope scope, int controller
                 .nextStart(controller, Set.of(KEY))
                 .value()
                 .map(next -> next.settings().get(KEY))
-                .filter(value -> !value.equals(
-                        scope.plan().settings().controller(controller).set().get(KEY)));
+                .filter(value -> !value.equals(MigrationSettings.of(scope.plan())
+                        .controller(controller)
+                        .set()
+                        .get(KEY)));
     }
 }

@@ -13,7 +13,7 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
-import io.quorate.upgrade.migration.state.ZooKeeperTexts;
+import io.quorate.upgrade.migration.plan.internal.ZooKeeperTexts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,6 +16,7 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.PinChange;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.ArrayList;
@@ -134,8 +135,9 @@ public record Preconditions(RunContext context) {
         // none can begin in a KRaft cluster.
         Observed<Set<Integer>> migrating =
                 Observed.present(survey.migratingControllers().orElse(Set.of()));
-        UpgradePlan freshPlan =
-                replan(survey.toBuilder().migratingControllers(migrating).build());
+        UpgradePlan freshPlan = replan(UpgradeSurveyBuilder.copyOf(survey)
+                .migratingControllers(migrating)
+                .build());
         // A pin that the plan does not raise would override the longer time that the request writes into the files.
         if (!plan.request().overrides().containsKey(PreflightCheck.CONFIGS)) {
             List<PinChange> plannedPinChanges = PinChange.parse(plan.pinChanges());

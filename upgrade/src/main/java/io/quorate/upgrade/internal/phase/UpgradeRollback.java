@@ -25,6 +25,7 @@ import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.RollbackStep;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.internal.waves.RestartGate;
 import io.quorate.upgrade.state.RunPhase;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
@@ -497,8 +498,7 @@ public final class UpgradeRollback {
     private boolean hasGateObjection(int nodeId) {
         return RequiredReads.tryOnce(() -> Observed.present(context.gateway().observe()))
                 .value()
-                .filter(state -> !context.plan()
-                        .gate()
+                .filter(state -> !RestartGate.of(context.plan())
                         .check(state, Set.of(nodeId), Set.of())
                         .isSafe())
                 .isPresent();

@@ -19,7 +19,7 @@ import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.run.RunLogins;
 import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -86,7 +86,7 @@ public final class UpgradeRun {
     }
 
     /** Runs the work, and closes the journal before it returns, because a caller that waits for the result may open it again at once. */
-    public UpgradeResult runAndClose(JournalSession session) {
+    public UpgradeResult runAndClose(UpgradeJournalSession session) {
         try (session) {
             return runAndWarnOfFailure();
         }
@@ -132,7 +132,7 @@ public final class UpgradeRun {
             // The journal or the cluster has failed. A denial or a failed login has a remedy of its own.
             outcome = Outcome.BLOCKED;
             Problem cause = AdminErrors.problem(new Subject.Cluster(), e);
-            problems = List.of(RunProblem.of(
+            problems = List.of(RunProblems.of(
                     cause,
                     List.of(
                             cause.message(),

@@ -4,7 +4,7 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.ClusterState;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.PollSettings;
-import io.quorate.upgrade.plan.GateReason;
+import io.quorate.upgrade.plan.internal.waves.GateReason;
 import java.util.Optional;
 import java.util.Set;
 

@@ -20,13 +20,14 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.migration.plan.internal.KraftStart;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.plan.internal.KraftStart;
 import io.quorate.upgrade.plan.internal.PendingEdits;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.version.Era;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
 
     private UpgradeSurvey readSurveyWithOldestRecords() {
         ClusterState state = new RequiredReads(context).readState("the topics", observed -> List.of(observed.topics()));
-        return UpgradeSurvey.builder(state, Era.KRAFT)
+        return new UpgradeSurveyBuilder(state, Era.KRAFT)
                 .oldestRecords(Observed.present(context.gateway()
                         .oldestRecords(state.topics().orElse(Map.of()).values())))
                 .build();

@@ -17,14 +17,14 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.Stopwatch;
-import io.quorate.upgrade.plan.GateReason;
-import io.quorate.upgrade.plan.GateVerdict;
-import io.quorate.upgrade.plan.NextWave;
 import io.quorate.upgrade.plan.PreflightCheck;
-import io.quorate.upgrade.plan.RestartGate;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.Wave;
+import io.quorate.upgrade.plan.internal.waves.GateReason;
+import io.quorate.upgrade.plan.internal.waves.GateVerdict;
+import io.quorate.upgrade.plan.internal.waves.NextWave;
+import io.quorate.upgrade.plan.internal.waves.RestartGate;
 import io.quorate.upgrade.state.RunControl;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -77,7 +77,7 @@ final class PreStopCheck {
 
     PreStopCheck(RunContext context, RecentPolls recentPolls) {
         this.context = context;
-        this.gate = context.plan().gate();
+        this.gate = RestartGate.of(context.plan());
         this.recentPolls = recentPolls;
         this.minIsrExemption = new RaisedMinIsrExemption(context);
         this.interruptedNodes = context.journal().interruptedNodes();

@@ -7,8 +7,9 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.plan.SafetyLevel;
+import io.quorate.upgrade.plan.internal.waves.GateReason;
+import io.quorate.upgrade.plan.internal.waves.RestartGate;
 import io.quorate.upgrade.version.Era;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,8 +73,7 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> nodesToS
                 nodeDownReason(node, "is listed as online, but does not respond to this client." + loginNote)));
         // Any other silent broker forbids the stop. Silent voters forbid it only if the quorum cannot spare them.
         if (!silentVoters.isEmpty()
-                && !context.plan()
-                        .gate()
+                && !RestartGate.of(context.plan())
                         .check(state, nodesToStop, silentVoters)
                         .isSafe()) {
             silentVoters.forEach(node -> reasons.add(
@@ -114,8 +114,7 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> nodesToS
                         .allMatch(node -> awaitsRollback(node)
                                 && state.onlineBrokers().contains(node)
                                 && !context.gateway().answers(node, PROBE_TIMEOUT))
-                && context.plan()
-                        .gate()
+                && RestartGate.of(context.plan())
                         .check(state, nodesToStop, silentBrokers)
                         .isSafe();
     }

@@ -13,13 +13,13 @@ import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.Observation;
-import io.quorate.upgrade.plan.Preflight;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightReport;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradeRequest;
-import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
+import io.quorate.upgrade.plan.internal.preflight.Preflight;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseTable;
@@ -78,7 +78,8 @@ record StartVerdict(List<Observation> losses, String remedy, Optional<PreflightF
      */
     static StartVerdict ofStorage(RunContext context, int node, NextStart storage) {
         return judgeStart(
-                UpgradeSurvey.builder(readClusterState(context), context.plan().era())
+                new UpgradeSurveyBuilder(
+                                readClusterState(context), context.plan().era())
                         .versions(context.plan().versions()),
                 UpgradeRequest.restart().onlyNodes(Set.of(node)).build(),
                 node,
@@ -89,7 +90,8 @@ record StartVerdict(List<Observation> losses, String remedy, Optional<PreflightF
     static StartVerdict ofStorages(RunContext context, Map<Integer, NextStart> storages) {
         UpgradeRequest planned = context.plan().request();
         return judgeStarts(
-                UpgradeSurvey.builder(readClusterState(context), context.plan().era())
+                new UpgradeSurveyBuilder(
+                                readClusterState(context), context.plan().era())
                         .versions(context.plan().versions()),
                 UpgradeRequest.restart()
                         .onlyNodes(storages.keySet())
@@ -111,7 +113,7 @@ record StartVerdict(List<Observation> losses, String remedy, Optional<PreflightF
         });
     }
 
-    private static UpgradeSurvey.Builder readSurvey(RunContext context, Roll roll, int node) {
+    private static UpgradeSurveyBuilder readSurvey(RunContext context, Roll roll, int node) {
         ClusterState state = readClusterState(context);
         return completeSurvey(
                 context,
@@ -121,7 +123,7 @@ record StartVerdict(List<Observation> losses, String remedy, Optional<PreflightF
                 state.onlineBrokers().contains(node) ? readBrokerSettings(context, node) : Optional.empty());
     }
 
-    private static UpgradeSurvey.Builder completeSurvey(
+    private static UpgradeSurveyBuilder completeSurvey(
             RunContext context, Roll roll, int node, ClusterState state, Optional<BrokerSettings> settingsOfNode) {
         Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
         settingsOfNode.ifPresent(broker -> settings.put(node, broker.values()));
@@ -130,7 +132,7 @@ record StartVerdict(List<Observation> losses, String remedy, Optional<PreflightF
                 .version()
                 .ifPresent(release ->
                         versions.put(node, DetectedVersion.ofExact(node, release, "its lifecycle reports it")));
-        return UpgradeSurvey.builder(
+        return new UpgradeSurveyBuilder(
                         settings.isEmpty() ? state : withListedBroker(state, node), eraOfStart(context, roll))
                 .versions(versions)
                 .brokerSettings(settings)
@@ -149,13 +151,13 @@ record StartVerdict(List<Observation> losses, String remedy, Optional<PreflightF
     }
 
     private static StartVerdict judgeStart(
-            UpgradeSurvey.Builder survey, UpgradeRequest request, int node, NextStart nextStart) {
+            UpgradeSurveyBuilder survey, UpgradeRequest request, int node, NextStart nextStart) {
         return judgeStarts(survey, request, Map.of(node, nextStart));
     }
 
     /** Runs the checks without and then with the next starts, and keeps the losses that only the second pass finds. */
     private static StartVerdict judgeStarts(
-            UpgradeSurvey.Builder survey, UpgradeRequest request, Map<Integer, NextStart> nextStarts) {
+            UpgradeSurveyBuilder survey, UpgradeRequest request, Map<Integer, NextStart> nextStarts) {
         Map<Integer, Observed<NextStart>> observedStarts = new TreeMap<>();
         nextStarts.forEach((node, nextStart) -> observedStarts.put(node, Observed.present(nextStart)));
         List<Observation> lossesOfRequest = findingOf(runPreflight(survey, request), PreflightCheck.DATA_LOSS)
@@ -196,7 +198,7 @@ record StartVerdict(List<Observation> losses, String remedy, Optional<PreflightF
         });
     }
 
-    private static PreflightReport runPreflight(UpgradeSurvey.Builder survey, UpgradeRequest request) {
+    private static PreflightReport runPreflight(UpgradeSurveyBuilder survey, UpgradeRequest request) {
         return Preflight.check(survey.build(), request, new UpgradePath.Unchanged(), List.of(), ReleaseTable.builtIn());
     }
 

@@ -7,14 +7,14 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.plan.GateReason;
-import io.quorate.upgrade.plan.GateVerdict;
-import io.quorate.upgrade.plan.NextWave;
-import io.quorate.upgrade.plan.RestartGate;
 import io.quorate.upgrade.plan.RestartPolicy;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.Wave;
+import io.quorate.upgrade.plan.internal.waves.GateReason;
+import io.quorate.upgrade.plan.internal.waves.GateVerdict;
+import io.quorate.upgrade.plan.internal.waves.NextWave;
+import io.quorate.upgrade.plan.internal.waves.RestartGate;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +51,7 @@ final class UndoGate {
 
     UndoGate(RunContext context, Set<Integer> interruptedNodes) {
         this.context = context;
-        this.gate = context.plan().gate();
+        this.gate = RestartGate.of(context.plan());
         this.interruptedNodes = interruptedNodes;
     }
 

@@ -9,7 +9,7 @@ import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.gap.FailedLogins;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.ClusterGateway;
-import io.quorate.upgrade.plan.GateReason;
+import io.quorate.upgrade.plan.internal.waves.GateReason;
 import io.quorate.upgrade.version.ReleaseLine;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -102,7 +102,7 @@ final class WaveFailures {
         }
         if (!failedSteps.isEmpty()) {
             return new NodeFailedException(
-                    failedSteps, RunProblem.of(RunProblems.decisive(problems), RunProblem.sentencesOf(problems)));
+                    failedSteps, RunProblems.of(RunProblems.decisive(problems), RunProblem.sentencesOf(problems)));
         }
         Set<Integer> heldBackBrokers = new TreeSet<>();
         for (RuntimeException failure : failures) {
@@ -122,7 +122,7 @@ final class WaveFailures {
                 .distinct()
                 .toList();
         if (!unsaid.isEmpty()) {
-            problems.add(RunProblem.of(problem, unsaid));
+            problems.add(RunProblems.of(problem, unsaid));
         }
     }
 

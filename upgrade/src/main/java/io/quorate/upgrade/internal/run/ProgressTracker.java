@@ -69,8 +69,10 @@ public final class ProgressTracker {
     public synchronized void beginRoll(Collection<Integer> nodeIds, Set<Integer> doneNodeIds) {
         nodes.clear();
         for (int node : nodeIds) {
-            NodeState waiting = NodeState.waiting(node, time.now());
-            nodes.put(node, doneNodeIds.contains(node) ? waiting.to(NodeStage.DONE, time.now(), "") : waiting);
+            NodeState waiting = NodeStates.waiting(node, time.now());
+            nodes.put(
+                    node,
+                    doneNodeIds.contains(node) ? NodeStates.advance(waiting, NodeStage.DONE, time.now(), "") : waiting);
         }
     }
 
@@ -78,7 +80,9 @@ public final class ProgressTracker {
     public synchronized void setNodeStage(int nodeId, NodeStage stage, String text) {
         String detail = redact(text);
         NodeState before = Objects.requireNonNull(nodes.get(nodeId), "node");
-        NodeState after = before.stage() == stage ? before.saying(detail) : before.to(stage, time.now(), detail);
+        NodeState after = before.stage() == stage
+                ? NodeStates.withDetail(before, detail)
+                : NodeStates.advance(before, stage, time.now(), detail);
         if (!after.equals(before)) {
             nodes.put(nodeId, after);
             notifyListener(new UpgradeEvent.NodeChanged(time.now(), after));

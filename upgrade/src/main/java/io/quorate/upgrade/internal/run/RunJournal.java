@@ -3,7 +3,7 @@ package io.quorate.upgrade.internal.run;
 
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.secret.PlanKeys;
-import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeJournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.journal.UpgradeRecord.Kind;
 import io.quorate.upgrade.lifecycle.Fence;
@@ -84,7 +84,7 @@ public final class RunJournal {
     private static final int BASELINE_VALUES_PER_RECORD = 1000;
 
     /** Null if this instance is read-only. */
-    private final @Nullable JournalSession session;
+    private final @Nullable UpgradeJournalSession session;
 
     private final Time time;
     /** The values of the run's first record, such as its id and its plan. Later calls update those that describe the plan. */
@@ -113,7 +113,7 @@ public final class RunJournal {
     private Optional<Outcome> outcome = Optional.empty();
 
     /** Replays the journal for a caller that owns it, and so may add records. */
-    public RunJournal(JournalSession session, Time time) {
+    public RunJournal(UpgradeJournalSession session, Time time) {
         this.session = session;
 
         this.time = time;

@@ -31,6 +31,11 @@ public final class RunProblems {
         return new RunProblem(kind, subject, sentences, Optional.empty());
     }
 
+    /** The problem in the words of a run. Its kind, subject and type of error are kept. */
+    public static RunProblem of(Problem cause, List<String> sentences) {
+        return new RunProblem(cause.kind(), cause.subject(), sentences, cause.errorType());
+    }
+
     public static Problem causedBy(RuntimeException error, Subject subject) {
         return Reason.causedBy(error, subject, String.valueOf(error.getMessage()));
     }
@@ -64,7 +69,7 @@ public final class RunProblems {
         List<RunProblem> extended = new ArrayList<>(problems);
         if (!extended.isEmpty()) {
             RunProblem last = extended.removeLast();
-            extended.add(RunProblem.of(
+            extended.add(of(
                     last,
                     Stream.concat(last.sentences().stream(), sentences.stream()).toList()));
         }

@@ -57,7 +57,7 @@ public class RunStoppedException extends RuntimeException implements HasProblems
 
     /** Blocks the run with one problem that is the cause in other words. */
     public static RunStoppedException blockedBy(Problem cause, List<String> reasons) {
-        return blockedBy(RunProblem.of(cause, reasons));
+        return blockedBy(RunProblems.of(cause, reasons));
     }
 
     public static RunStoppedException blockedBy(Problem cause, String reason) {
@@ -70,7 +70,7 @@ public class RunStoppedException extends RuntimeException implements HasProblems
 
     /** The same stop in other words. Its decisive problem stands for all. */
     public RunStoppedException reworded(List<String> reasons) {
-        return with(List.of(RunProblem.of(RunProblems.decisive(problems), reasons)));
+        return with(List.of(RunProblems.of(RunProblems.decisive(problems), reasons)));
     }
 
     /** The same stop with further sentences at the end. */

@@ -12,6 +12,7 @@ import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import io.quorate.upgrade.internal.secret.Secrets;
+import io.quorate.upgrade.migration.plan.internal.MigrationPreflight;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightReport;
@@ -78,11 +79,6 @@ public final class MigrationPlan extends AbstractPlan {
     /** {@return the ids of the brokers, in ascending order} */
     public Set<Integer> brokerIds() {
         return survey.brokerIds();
-    }
-
-    /** {@return the settings of each node in each phase} */
-    public MigrationSettings settings() {
-        return new MigrationSettings(request, survey.settings());
     }
 
     /** {@return the {@code inter.broker.protocol.version} that all nodes use during the migration, for example {@code 3.9}} */

@@ -4,6 +4,8 @@ package io.quorate.upgrade.migration.plan;
 import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
+import io.quorate.upgrade.migration.plan.internal.InheritedSettings;
+import io.quorate.upgrade.migration.plan.internal.MigrationStep;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightFinding;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.migration.plan;
 
 import io.quorate.internal.text.Lines;
+import io.quorate.upgrade.migration.plan.internal.MigrationPreflight;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;

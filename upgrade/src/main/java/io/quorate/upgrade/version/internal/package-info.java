@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How settings changed between releases. */
+/** Detects the release of a node, finds the path to another, and knows how settings changed between releases. Not API. */
 @NullMarked
 package io.quorate.upgrade.version.internal;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Endpoint;
 import io.quorate.upgrade.migration.plan.internal.AnonymousAccessCheck;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;

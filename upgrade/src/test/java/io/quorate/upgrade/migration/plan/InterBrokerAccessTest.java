@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Endpoint;
 import io.quorate.upgrade.migration.plan.internal.InterBrokerAccess;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

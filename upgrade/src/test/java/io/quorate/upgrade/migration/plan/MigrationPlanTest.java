@@ -22,12 +22,14 @@ import io.quorate.problem.Problem;
 import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.HostLimits;
+import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
+import io.quorate.upgrade.migration.plan.internal.MigrationStep;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
-import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -89,12 +91,14 @@ class MigrationPlanTest {
 
         assertThat(plan().isExecutable()).isTrue();
         assertThat(plan().describe().contains("Delete SCRAM users before")).isEqualTo(isScram);
-        assertThat(plan().settings().controller(11).set().get(interval)).isEqualTo(isScram ? "60000" : null);
-        assertThat(plan().settings().finalized().unset().contains(interval)).isEqualTo(isScram);
+        assertThat(MigrationSettings.of(plan()).controller(11).set().get(interval))
+                .isEqualTo(isScram ? "60000" : null);
+        assertThat(MigrationSettings.of(plan()).finalized().unset().contains(interval))
+                .isEqualTo(isScram);
 
         request.controllerSetting(interval, "5000");
-        assertThat(plan().settings().controller(11).set()).containsEntry(interval, "5000");
-        assertThat(plan().settings().finalized().unset()).doesNotContain(interval);
+        assertThat(MigrationSettings.of(plan()).controller(11).set()).containsEntry(interval, "5000");
+        assertThat(MigrationSettings.of(plan()).finalized().unset()).doesNotContain(interval);
     }
 
     @Test
@@ -291,10 +295,10 @@ class MigrationPlanTest {
 
     @Test
     void removesTheBrokerIdOfKafkasSampleFileFromAController() {
-        assertThat(plan().settings().controller(11).unset()).containsExactly("broker.id");
+        assertThat(MigrationSettings.of(plan()).controller(11).unset()).containsExactly("broker.id");
 
         request.controllerSetting("broker.id", "11");
-        assertThat(plan().settings().controller(11).unset()).isEmpty();
+        assertThat(MigrationSettings.of(plan()).controller(11).unset()).isEmpty();
     }
 
     @Test
@@ -423,7 +427,7 @@ class MigrationPlanTest {
 
         assertThat(plan.isExecutable()).as(plan.describe()).isTrue();
         assertThat(plan.describe()).contains("default.replication.factor=3");
-        assertThat(plan.settings().controller(11).set())
+        assertThat(MigrationSettings.of(plan).controller(11).set())
                 .containsEntry("default.replication.factor", "3")
                 .containsEntry("delete.topic.enable", "false")
                 .containsEntry("num.partitions", "12")
@@ -588,7 +592,7 @@ class MigrationPlanTest {
                 .logDirs(Observed.present(Map.of()))
                 .build();
         return new MigrationSurvey(
-                UpgradeSurvey.builder(state, Era.ZOOKEEPER)
+                new UpgradeSurveyBuilder(state, Era.ZOOKEEPER)
                         .versions(versions)
                         .brokerSettings(bySource)
                         .hostLimits(limits)

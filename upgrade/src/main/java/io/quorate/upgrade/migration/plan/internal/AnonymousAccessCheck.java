@@ -11,13 +11,12 @@ import io.quorate.internal.config.OpenControllerListeners;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.AuthorizerSettings;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.plan.NodeSettings;
 import io.quorate.upgrade.migration.state.MigrationPhase;
-import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
+import io.quorate.upgrade.plan.internal.Observations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -100,7 +99,7 @@ public final class AnonymousAccessCheck {
         return Optional.of(new PreflightFinding(
                 PreflightCheck.ANONYMOUS_ACCESS,
                 Severity.FAILED,
-                Observation.plain(saw),
+                Observations.plain(saw),
                 isGainDoubtful() ? REMEDY_IF_UNREADABLE + REMEDY_BEFORE_START : REMEDY_BEFORE_START,
                 Optional.ofNullable(request.overrides().get(PreflightCheck.ANONYMOUS_ACCESS))));
     }
@@ -175,6 +174,6 @@ public final class AnonymousAccessCheck {
 
     private static PreflightFinding warning(List<String> saw, String remedy) {
         return new PreflightFinding(
-                PreflightCheck.ANONYMOUS_ACCESS, Severity.WARNING, Observation.plain(saw), remedy, Optional.empty());
+                PreflightCheck.ANONYMOUS_ACCESS, Severity.WARNING, Observations.plain(saw), remedy, Optional.empty());
     }
 }

@@ -6,11 +6,10 @@ import io.quorate.internal.config.OpenControllerListeners;
 import io.quorate.internal.config.WrittenAddress;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
-import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.plan.NodeSettings;
-import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
+import io.quorate.upgrade.plan.internal.Observations;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -59,7 +58,7 @@ public record DefaultListenerCheck(Map<Integer, NodeSettings> brokers, Migration
         return Optional.of(new PreflightFinding(
                 PreflightCheck.ANONYMOUS_ACCESS,
                 PreflightFinding.Severity.IMPOSSIBLE,
-                Observation.plain(List.of(saw)),
+                Observations.plain(List.of(saw)),
                 remedy,
                 Optional.empty()));
     }

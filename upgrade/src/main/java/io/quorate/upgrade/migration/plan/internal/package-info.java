@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks that a migration plan and its run share. Not part of the API. */
+/** The checks, settings and steps of a migration, which its plan and its run share. Not part of the API. */
 @NullMarked
 package io.quorate.upgrade.migration.plan.internal;
 
