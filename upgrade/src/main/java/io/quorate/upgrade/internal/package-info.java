@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: Apache-2.0
 /**
  * Helpers that several packages of this module share. They are not API.
  *
@@ -5,7 +6,6 @@
  *   <li>{@link ControllerConfigs}: which broker settings KRaft controllers read from their own files.
  *   <li>{@link AuthorizerSettings}: the settings of an authorizer, and how Kafka reads {@code super.users}.
  *   <li>{@link FormerControllers}: when the registration of a removed controller blocks a feature level, and the remedy.
- *   <li>{@link QuorumClient}: calls the controllers directly, for a migration.
  *   <li>{@link CsvResource}: reads the CSV tables in the jar.
  *   <li>{@link DisplayNames}: the words that messages use for enum constants.
  * </ul>

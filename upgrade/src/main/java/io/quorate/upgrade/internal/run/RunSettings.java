@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
-import io.quorate.upgrade.internal.roll.Soak;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +14,7 @@ import java.util.Optional;
  * @param leadersTimeout how long to wait for a broker to lead its preferred partitions again
  * @param polling how often to poll
  * @param coolDown the pause after each wave
- * @param canarySoak a fixed soak for the first node of each role; if empty, {@link Soak} decides
+ * @param canarySoak a fixed soak for the first node of each role; if empty, {@code Soak} decides
  * @param needsApproval whether to wait for the operator after the first node of each role
  * @param snapshotWait how long a rollback waits for metadata snapshots after it has lowered a feature level
  * @param fixedSnapshotWait how long it waits instead if the lifecycle does not report snapshots; zero blocks such a rollback

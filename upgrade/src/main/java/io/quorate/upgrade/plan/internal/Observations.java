@@ -3,13 +3,12 @@ package io.quorate.upgrade.plan.internal;
 
 import io.quorate.cluster.Gap;
 import io.quorate.upgrade.plan.Observation;
-import io.quorate.upgrade.plan.Observation.Type;
 import java.util.List;
 import java.util.Optional;
 
 /** Creates the {@link Observation}s of the preflight checks, and those of stored plans. */
 public final class Observations {
-    /** Precedes the topics at the end of a line of the type {@link Type#RISK}. A stored plan has these topics nowhere else. */
+    /** Precedes the topics at the end of a line of the type {@link Observation.Type#RISK}. A stored plan has these topics nowhere else. */
     public static final String TOPICS_LABEL = ". Topics: ";
 
     private Observations() {}
@@ -20,7 +19,7 @@ public final class Observations {
      * @param type what kind of line it is
      * @param text what was seen
      */
-    public static Observation of(Type type, String text) {
+    public static Observation of(Observation.Type type, String text) {
         return new Observation(type, text, List.of(), Optional.empty(), Optional.empty());
     }
 
@@ -30,7 +29,7 @@ public final class Observations {
      * @param text what was seen
      */
     public static Observation plain(String text) {
-        return of(Type.PLAIN, text);
+        return of(Observation.Type.PLAIN, text);
     }
 
     /**
@@ -48,7 +47,7 @@ public final class Observations {
      * @param gap what is missing, and why
      */
     public static Observation unread(Gap gap) {
-        return of(Type.UNREAD, gap.describe()).causedBy(gap);
+        return of(Observation.Type.UNREAD, gap.describe()).causedBy(gap);
     }
 
     /**
@@ -58,7 +57,7 @@ public final class Observations {
      * @param text the rest of the sentence, such as {@code has 1 replica}
      */
     public static Observation ofTopic(String topic, String text) {
-        return new Observation(Type.OF_TOPIC, text, List.of(topic), Optional.empty(), Optional.empty());
+        return new Observation(Observation.Type.OF_TOPIC, text, List.of(topic), Optional.empty(), Optional.empty());
     }
 
     /**
@@ -71,6 +70,6 @@ public final class Observations {
         // In a stored line the first colon ends the cause, even if it belongs to a path or to a value.
         String storedCause = cause.split(": ", 2)[0];
         String text = explanation.isEmpty() ? cause : cause + ": " + explanation;
-        return new Observation(Type.RISK, text, List.of(), Optional.of(storedCause), Optional.empty());
+        return new Observation(Observation.Type.RISK, text, List.of(), Optional.of(storedCause), Optional.empty());
     }
 }

@@ -13,7 +13,6 @@ import io.quorate.internal.admin.OldestRecords;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.facade.FeatureContexts;
-import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.HostLimits;

@@ -11,7 +11,6 @@ import io.quorate.observe.KafkaVersionProbe;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
-import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.plan.NodeSettings;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.upgrade.internal;
+package io.quorate.upgrade.internal.migration.observe;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
