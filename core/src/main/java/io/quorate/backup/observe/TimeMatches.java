@@ -6,6 +6,7 @@ import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.LogRange;
 import io.quorate.backup.OffsetBackup;
+import io.quorate.backup.observe.LogOffsets.Found;
 import io.quorate.backup.observe.RecordWindows.Window;
 import io.quorate.backup.plan.PartitionTime;
 import io.quorate.cluster.ClusterState;
@@ -17,12 +18,16 @@ import io.quorate.internal.topic.RecordTime;
 import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -35,6 +40,30 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int REACH = 4096;
 
+    /** Why the result of a lookup is in doubt. If a topic has both signs of a marker, the later constant describes it. */
+    private enum Doubt {
+        /** This is no sign of a marker, so it concerns only its own lookup. */
+        HOLE_IN_COMPACTED_LOG("compaction has removed the records that could confirm it"),
+        COUNTS_INDICATE_SKIP("has more records before a saved time than the original had, and fewer after it"),
+        NO_EXACT_MATCH("has no record near a saved position with exactly its time");
+
+        private final String text;
+
+        Doubt(String text) {
+            this.text = text;
+        }
+
+        Gap toGap(PartitionTime at) {
+            Subject subject = new Subject.Part("record of " + at.time(), "in", new Subject.Partition(at.partition()));
+            return this == HOLE_IN_COMPACTED_LOG
+                    ? new Gap(subject, Gap.Category.VANISHED, text)
+                    : new Gap(
+                            subject,
+                            Gap.Category.FAILED,
+                            "topic " + at.partition().topic() + " " + text);
+        }
+    }
+
     Map<PartitionTime, Observed<Long>> find(
             LogOffsets logs,
             Map<TopicPartition, List<OffsetBackup>> offsets,
@@ -43,81 +72,83 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
         offsets.forEach((partition, all) -> all.forEach(offset -> offset.recordTime()
                 .ifPresent(at -> saved.computeIfAbsent(new PartitionTime(partition, at), _ -> new ArrayList<>())
                         .add(offset))));
-        Map<PartitionTime, Observed<Long>> answers = new HashMap<>();
-        Map<PartitionTime, Window> unmatched = new HashMap<>();
-        Map<String, String> signs = new HashMap<>();
-        Set<PartitionTime> times = new HashSet<>(saved.keySet());
-        // In a copy with new timestamps, the planner also needs the first record that arrived after the backup began.
-        saved.keySet().stream()
+        Map<PartitionTime, Observed<Found>> lookups = logs.atTimes(withTimeOfBackup(saved.keySet()));
+        Map<PartitionTime, Doubt> doubts = new HashMap<>();
+        lookups.forEach((at, lookup) -> Objects.requireNonNull(ranges.get(at.partition()))
+                .value()
+                .flatMap(log ->
+                        lookup.value().flatMap(first -> findDoubt(at, first, log, saved.getOrDefault(at, List.of()))))
+                .ifPresent(doubt -> doubts.put(at, doubt)));
+        explainMismatches(doubts, lookups);
+        return withGapsForDoubts(lookups, doubts);
+    }
+
+    /** In a copy with new timestamps, the planner also needs the first record that arrived after the backup began. */
+    private Set<PartitionTime> withTimeOfBackup(Set<PartitionTime> saved) {
+        Set<PartitionTime> times = new HashSet<>(saved);
+        saved.stream()
                 .map(PartitionTime::partition)
                 .filter(partition ->
                         EffectiveConfigs.of(target, partition.topic()).usesLogAppendTime())
                 .forEach(partition -> times.add(new PartitionTime(partition, backup.observedAt())));
-        logs.atTimes(times).forEach((at, answer) -> {
-            LogOffsets.Found first = answer.orElse(new LogOffsets.Found(-1, -1));
-            answers.put(
-                    at,
-                    answer.isComplete()
-                            ? Observed.present(first.offset())
-                            : Observed.unavailable(answer.gaps().getFirst()));
-            LogRange log =
-                    Objects.requireNonNull(ranges.get(at.partition())).value().orElse(null);
-            String topic = at.partition().topic();
-            // There is nothing to check if the log is unknown, the lookup found no record or the very first one, or
-            // brokers assign the timestamps.
-            if (log == null || first.offset() <= log.start() || hasBrokerTimes(topic)) {
-                return;
-            }
-            if (first.timestamp() != RecordTime.clampedMillis(at.time())) {
-                unmatched.put(at, new Window(at.partition(), first.offset() - 1, first.offset() + REACH));
-            } else if (!EffectiveConfigs.of(target, topic).compacts()
-                    && saved.getOrDefault(at, List.of()).stream()
-                            .anyMatch(one -> countsIndicateSkip(first.offset(), log, one))) {
-                signs.put(topic, "has more records before a saved time than the original had, and fewer after it");
-            }
-        });
-        findUnexplainedMismatches(unmatched, answers)
-                .forEach(at ->
-                        signs.put(at.partition().topic(), "has no record near a saved position with exactly its time"));
-        answers.replaceAll((at, answer) -> {
-            String topic = at.partition().topic();
-            return signs.containsKey(topic)
-                    ? withDoubtGap(at, answer, Gap.Category.FAILED, "topic " + topic + " " + signs.get(topic))
-                    : answer;
-        });
-        return answers;
+        return times;
+    }
+
+    private Optional<Doubt> findDoubt(PartitionTime at, Found first, LogRange log, List<OffsetBackup> saved) {
+        // There is nothing to check if the lookup found no record or the very first one, or brokers assign the
+        // timestamps.
+        if (first.offset() <= log.start() || hasBrokerTimes(at.partition().topic())) {
+            return Optional.empty();
+        }
+        if (first.timestamp() != RecordTime.clampedMillis(at.time())) {
+            return Optional.of(Doubt.NO_EXACT_MATCH);
+        }
+        return !isCompacted(at) && saved.stream().anyMatch(one -> countsIndicateSkip(first.offset(), log, one))
+                ? Optional.of(Doubt.COUNTS_INDICATE_SKIP)
+                : Optional.empty();
     }
 
     /**
-     * Reads the records near each lookup that had no exact match, and returns the lookups that still have no harmless explanation. One
-     * explanation is that a record with the exact timestamp follows a newer record. The other is that the lookup leads into a hole of a
-     * compacted log; its entry in {@code answers} then gets a {@code VANISHED} gap.
+     * Reads the records near each lookup that had no exact match, and lifts or lessens its doubt if there is a harmless explanation: a
+     * record with the exact timestamp follows a newer record, or the lookup leads into a hole of a compacted log.
      */
-    private Set<PartitionTime> findUnexplainedMismatches(
-            Map<PartitionTime, Window> unmatched, Map<PartitionTime, Observed<Long>> answers) {
-        Set<PartitionTime> unexplained = new HashSet<>(unmatched.keySet());
-        Set<String> readable = windows.readableTopics(unexplained.stream().map(PartitionTime::partition));
-        unmatched.keySet().removeIf(at -> !readable.contains(at.partition().topic()));
-        windows.read(unmatched, windows.time().now().plus(PATIENCE), (at, times) -> {
-            Observed<Long> answer = Objects.requireNonNull(answers.get(at));
-            if (times.containsValue(RecordTime.clampedMillis(at.time()))) {
-                unexplained.remove(at);
-            } else if (EffectiveConfigs.of(target, at.partition().topic()).compacts()
-                    && !times.isEmpty()
-                    // The window starts one offset before the found record, so this means a hole right before that
-                    // record.
-                    && times.firstKey() >= answer.orElseThrow()) {
-                unexplained.remove(at);
-                answers.put(
-                        at,
-                        withDoubtGap(
-                                at,
-                                answer,
-                                Gap.Category.VANISHED,
-                                "compaction has removed the records that could confirm it"));
+    private void explainMismatches(Map<PartitionTime, Doubt> doubts, Map<PartitionTime, Observed<Found>> lookups) {
+        Map<PartitionTime, Window> unmatched = new HashMap<>();
+        doubts.forEach((at, doubt) -> {
+            if (doubt == Doubt.NO_EXACT_MATCH) {
+                long found =
+                        Objects.requireNonNull(lookups.get(at)).orElseThrow().offset();
+                unmatched.put(at, new Window(at.partition(), found - 1, found + REACH));
             }
         });
-        return unexplained;
+        Set<String> readable =
+                windows.readableTopics(unmatched.keySet().stream().map(PartitionTime::partition));
+        unmatched.keySet().removeIf(at -> !readable.contains(at.partition().topic()));
+        windows.read(unmatched, windows.time().now().plus(PATIENCE), (at, times) -> {
+            long offsetBeforeFound = Objects.requireNonNull(unmatched.get(at)).from();
+            if (times.containsValue(RecordTime.clampedMillis(at.time()))) {
+                doubts.remove(at);
+            } else if (isCompacted(at) && !times.isEmpty() && times.firstKey() > offsetBeforeFound) {
+                doubts.put(at, Doubt.HOLE_IN_COMPACTED_LOG);
+            }
+        });
+    }
+
+    private static Map<PartitionTime, Observed<Long>> withGapsForDoubts(
+            Map<PartitionTime, Observed<Found>> lookups, Map<PartitionTime, Doubt> doubts) {
+        Map<String, Doubt> signByTopic = doubts.entrySet().stream()
+                .filter(doubt -> doubt.getValue() != Doubt.HOLE_IN_COMPACTED_LOG)
+                .collect(Collectors.toMap(
+                        doubt -> doubt.getKey().partition().topic(),
+                        Map.Entry::getValue,
+                        BinaryOperator.maxBy(Comparator.<Doubt>naturalOrder())));
+        Map<PartitionTime, Observed<Long>> answers = new HashMap<>();
+        lookups.forEach((at, lookup) -> {
+            Observed<Long> offset = Observations.flatMap(lookup, first -> Observed.present(first.offset()));
+            Doubt doubt = signByTopic.getOrDefault(at.partition().topic(), doubts.get(at));
+            answers.put(at, doubt == null ? offset : Observations.withOnlyGaps(offset, List.of(doubt.toGap(at))));
+        });
+        return answers;
     }
 
     /**
@@ -132,11 +163,8 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
                         .isPresent();
     }
 
-    private static Observed<Long> withDoubtGap(
-            PartitionTime at, Observed<Long> answer, Gap.Category kind, String sign) {
-        Gap gap = new Gap(
-                new Subject.Part("record of " + at.time(), "in", new Subject.Partition(at.partition())), kind, sign);
-        return Observations.withOnlyGaps(answer, List.of(gap));
+    private boolean isCompacted(PartitionTime at) {
+        return EffectiveConfigs.of(target, at.partition().topic()).compacts();
     }
 
     /** A record that follows a marker gets a later time from the brokers of either cluster. */

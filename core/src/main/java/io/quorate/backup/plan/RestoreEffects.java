@@ -164,44 +164,58 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
             }
         }
         InheritedConfigs.topicKeyOf(key).ifPresent(topicKey -> {
-            Map<String, String> defaults = topicDefaults(broker);
-            Map<String, String> restored = restoredDefaults(nodeId);
-            Map<String, String> inheritedBefore = new HashMap<>(defaults);
-            inheritedBefore.keySet().retainAll(Set.of(topicKey));
-            Map<String, String> inheritedAfter = topicDefaults(Map.of(key, value));
-            Optional<String> newDefault = Optional.ofNullable(inheritedAfter.get(topicKey));
-            InheritedConfigs.gapThatMayHideTopics(target.state()).ifPresent(gap -> {
-                List<ConfigRisk> ofUnobserved = ConfigRisk.between(
-                        InheritedConfigs.UNOBSERVED_TOPIC, topicKey, inheritedBefore, inheritedAfter);
-                ofUnobserved.forEach(risk -> risks.add(
-                        new ConfigRisk(risk.risk(), risk.certainty(), risk.consequence() + "; " + gap.cause())));
-                InternalTopics.objectionForHiddenTopics(target.state(), topicKey, newDefault)
-                        .filter(_ -> hasDataLoss(ofUnobserved))
-                        .ifPresent(reason -> risks.add(new ConfigRisk(Risk.IMPOSSIBLE, reason)));
-            });
-            for (Topic topic : new TreeMap<>(target.state().topics().orElse(Map.of())).values()) {
-                if (InheritedConfigs.replicaBrokers(topic, Set.of(nodeId)).contains(nodeId)
-                        && !currentOverrides(TOPIC, topic.name()).containsKey(topicKey)) {
-                    Map<String, String> before = effectiveTopicConfigs(topic, defaults);
-                    before.remove(topicKey); // another broker may have described the topic
-                    before.putAll(inheritedBefore);
-                    Map<String, String> after = effectiveTopicConfigs(topic, restored);
-                    after.putAll(plannedWrites(TOPIC, topic.name()));
-                    after.putAll(inheritedAfter);
-                    List<ConfigRisk> ofTopic = ConfigRisk.between(topic, topicKey, before, after);
-                    risks.addAll(ofTopic);
-                    // A backup of the target may leave out the configs of internal topics, so ask their descriptions.
-                    InternalTopics.objectionToConfigChange(topic.name(), topicKey, newDefault)
-                            .filter(_ -> hasDataLoss(ofTopic)
-                                    && !InheritedChange.overrides(described(topic))
-                                            .containsKey(topicKey))
-                            .ifPresent(reason -> risks.add(new ConfigRisk(
-                                    Risk.IMPOSSIBLE,
-                                    "topic " + topic.name() + " may inherit " + topicKey + ": " + reason
-                                            + "; set that on the topic")));
-                }
-            }
+            Map<String, String> before = new HashMap<>(topicDefaults(broker));
+            before.keySet().retainAll(Set.of(topicKey));
+            DefaultChange change = new DefaultChange(topicKey, before, topicDefaults(Map.of(key, value)));
+            addRisksOfUnobservedTopics(change, risks);
+            addRisksOfInheritingTopics(nodeId, change, risks);
         });
+    }
+
+    /** What one write does to the default of a topic config. The maps are in the form that {@link ConfigRisk#between} takes. */
+    private record DefaultChange(String key, Map<String, String> before, Map<String, String> after) {
+        Optional<String> newDefault() {
+            return Optional.ofNullable(after.get(key));
+        }
+    }
+
+    private void addRisksOfUnobservedTopics(DefaultChange change, List<ConfigRisk> risks) {
+        InheritedConfigs.gapThatMayHideTopics(target.state()).ifPresent(gap -> {
+            List<ConfigRisk> ofUnobserved = ConfigRisk.between(
+                    InheritedConfigs.UNOBSERVED_TOPIC, change.key(), change.before(), change.after());
+            ofUnobserved.forEach(risk ->
+                    risks.add(new ConfigRisk(risk.risk(), risk.certainty(), risk.consequence() + "; " + gap.cause())));
+            InternalTopics.objectionForHiddenTopics(target.state(), change.key(), change.newDefault())
+                    .filter(_ -> hasDataLoss(ofUnobserved))
+                    .ifPresent(reason -> risks.add(new ConfigRisk(Risk.IMPOSSIBLE, reason)));
+        });
+    }
+
+    private void addRisksOfInheritingTopics(int nodeId, DefaultChange change, List<ConfigRisk> risks) {
+        String key = change.key();
+        Map<String, String> defaults = topicDefaults(brokerConfigs(nodeId));
+        Map<String, String> restored = restoredDefaults(nodeId);
+        for (Topic topic : new TreeMap<>(target.state().topics().orElse(Map.of())).values()) {
+            if (InheritedConfigs.replicaBrokers(topic, Set.of(nodeId)).contains(nodeId)
+                    && !currentOverrides(TOPIC, topic.name()).containsKey(key)) {
+                Map<String, String> before = effectiveTopicConfigs(topic, defaults);
+                before.remove(key); // another broker may have described the topic
+                before.putAll(change.before());
+                Map<String, String> after = effectiveTopicConfigs(topic, restored);
+                after.putAll(plannedWrites(TOPIC, topic.name()));
+                after.putAll(change.after());
+                List<ConfigRisk> ofTopic = ConfigRisk.between(topic, key, before, after);
+                risks.addAll(ofTopic);
+                // A backup of the target may leave out the configs of internal topics, so ask their descriptions.
+                InternalTopics.objectionToConfigChange(topic.name(), key, change.newDefault())
+                        .filter(_ -> hasDataLoss(ofTopic)
+                                && !InheritedChange.overrides(described(topic)).containsKey(key))
+                        .ifPresent(reason -> risks.add(new ConfigRisk(
+                                Risk.IMPOSSIBLE,
+                                "topic " + topic.name() + " may inherit " + key + ": " + reason
+                                        + "; set that on the topic")));
+            }
+        }
     }
 
     private static boolean hasDataLoss(List<ConfigRisk> risks) {

@@ -55,7 +55,7 @@ public final class LoginWait {
     private final Time time;
     private final AtomicInteger pauseCount = new AtomicInteger();
     private volatile BooleanSupplier mayWait = () -> false;
-    private volatile Consumer<String> listener = reason -> {};
+    private volatile Consumer<Optional<String>> listener = reason -> {};
     private volatile boolean waiting;
     private volatile boolean ended;
     private volatile Optional<Reason> givenUpReason = Optional.empty();
@@ -68,9 +68,9 @@ public final class LoginWait {
      * Turns waiting on. Until this is called, a failed login is passed on at once.
      *
      * @param condition whether the run may wait; it is asked after a first failure, and before each further attempt
-     * @param reasonListener gets the reason before each pause, and an empty text when the call ends after a pause
+     * @param reasonListener gets the reason before each pause, and no reason when the call ends after a pause
      */
-    public void allowWhile(BooleanSupplier condition, Consumer<String> reasonListener) {
+    public void allowWhile(BooleanSupplier condition, Consumer<Optional<String>> reasonListener) {
         listener = reasonListener;
         mayWait = condition;
     }
@@ -125,7 +125,7 @@ public final class LoginWait {
             }
         } finally {
             if (attempt > 0) {
-                listener.accept("");
+                listener.accept(Optional.empty());
             }
         }
     }
@@ -144,8 +144,8 @@ public final class LoginWait {
         if (attempt < PAUSE_SECONDS.size() && !ended) {
             pauseCount.incrementAndGet();
             waiting = true;
-            listener.accept("the login failed, and is repeated for up to 5 min (attempt " + (attempt + 1) + " of "
-                    + (PAUSE_SECONDS.size() + 1) + "): " + reason);
+            listener.accept(Optional.of("the login failed, and is repeated for up to 5 min (attempt " + (attempt + 1)
+                    + " of " + (PAUSE_SECONDS.size() + 1) + "): " + reason));
             Poller.every(Duration.ofSeconds(1), time)
                     .timeout(Duration.ofSeconds(PAUSE_SECONDS.get(attempt)))
                     .until("a login", () -> ended, is -> is);

@@ -31,8 +31,45 @@ public final class ReplicaDefaults {
 
     private static final ConfigSet NO_DEFAULTS = new ConfigSet(Map.of());
 
+    /** Edits that are written together. An empty value removes the override of its key. */
+    private record Edits(Map<String, Optional<String>> byKey) {
+        boolean setsValue(String key) {
+            return byKey.getOrDefault(key, Optional.empty()).isPresent();
+        }
+
+        boolean removesAnyOverride() {
+            return byKey.containsValue(Optional.<String>empty());
+        }
+
+        Edits only(String key) {
+            return new Edits(Map.of(key, byKey.getOrDefault(key, Optional.empty())));
+        }
+
+        Map<String, String> applyTo(Map<String, String> before) {
+            Map<String, String> after = new HashMap<>(before);
+            byKey.forEach((key, value) -> value.or(() -> InheritedConfigs.valueWithoutOverride(Map.of(), key))
+                    .ifPresentOrElse(known -> after.put(key, known), () -> after.remove(key)));
+            return after;
+        }
+    }
+
+    /** What has come of asking a broker for its defaults. */
+    private enum Answer {
+        NOT_ASKED,
+        UNANSWERED,
+        DESCRIBED;
+
+        static Answer of(ClusterState state, int broker) {
+            ConfigSet defaults = state.describedTopicDefaults().get(broker);
+            if (defaults == null) {
+                return NOT_ASKED;
+            }
+            return defaults.values().isEmpty() ? UNANSWERED : DESCRIBED;
+        }
+    }
+
     private final Topic topic;
-    private final Map<String, Optional<String>> edits;
+    private final Edits edits;
     private final Map<String, String> described = new HashMap<>();
     private final Set<String> overriddenKeys = new HashSet<>();
 
@@ -45,7 +82,7 @@ public final class ReplicaDefaults {
      */
     public ReplicaDefaults(Topic topic, Map<String, ConfigValue> configs, Map<String, Optional<String>> edits) {
         this.topic = topic;
-        this.edits = Map.copyOf(edits);
+        this.edits = new Edits(Map.copyOf(edits));
         configs.forEach((key, value) -> {
             described.put(key, value.value());
             if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC) {
@@ -96,13 +133,12 @@ public final class ReplicaDefaults {
      * edit is also judged alone, because the others may be left out for lack of consent.
      */
     public boolean mayDeleteRecords() {
-        return edits.keySet().stream().anyMatch(this::mayDeleteRecords);
+        return edits.byKey().keySet().stream().anyMatch(this::mayDeleteRecords);
     }
 
     private boolean mayDeleteRecords(String key) {
         Map<String, String> before = InheritedConfigs.withoutInheritedValues(described, overriddenKeys);
-        Optional<String> value = edits.getOrDefault(key, Optional.empty());
-        return value.isPresent() && (hasDataLoss(key, before, edits) || hasDataLoss(key, before, Map.of(key, value)));
+        return edits.setsValue(key) && (hasDataLoss(key, before, edits) || hasDataLoss(key, before, edits.only(key)));
     }
 
     /**
@@ -111,10 +147,10 @@ public final class ReplicaDefaults {
      */
     public Map<String, Map<String, String>> deletingConfigsByKey() {
         Map<String, Map<String, String>> byKey = new TreeMap<>();
-        for (String key : edits.keySet()) {
+        for (String key : edits.byKey().keySet()) {
             boolean isFirstPolicy = key.equals(EffectiveConfigs.CLEANUP_POLICY) && !overriddenKeys.contains(key);
             if ((isFirstPolicy || RETENTION_LIMITS.contains(key)) && mayDeleteRecords(key)) {
-                Map<String, String> after = withEdits(described, edits);
+                Map<String, String> after = edits.applyTo(described);
                 // A policy without compaction deletes only what is beyond the limits of retention.
                 boolean appliesLimits =
                         isFirstPolicy && !EffectiveConfigs.of(after).compacts();
@@ -136,10 +172,7 @@ public final class ReplicaDefaults {
                 .filter(partition -> !partition.isOffline()
                         && !online.equals(Set.of(partition.leader()))
                         && !state.brokerConfigs().orElse(Map.of()).containsKey(partition.leader())
-                        && state.describedTopicDefaults()
-                                .getOrDefault(partition.leader(), NO_DEFAULTS)
-                                .values()
-                                .isEmpty())
+                        && Answer.of(state, partition.leader()) != Answer.DESCRIBED)
                 .map(partition -> topic.topicPartition(partition.index()))
                 .toList();
     }
@@ -162,8 +195,8 @@ public final class ReplicaDefaults {
                                 + " needs DESCRIBE_CONFIGS on the cluster, unlike Quorate.connect)"));
     }
 
-    private boolean hasDataLoss(String key, Map<String, String> before, Map<String, Optional<String>> made) {
-        return ConfigRisk.between(topic, key, before, withEdits(before, made)).stream()
+    private boolean hasDataLoss(String key, Map<String, String> before, Edits made) {
+        return ConfigRisk.between(topic, key, before, made.applyTo(before)).stream()
                 .anyMatch(risk -> risk.risk() == Risk.DATA_LOSS && !risk.isAssumed());
     }
 
@@ -185,19 +218,9 @@ public final class ReplicaDefaults {
             }
             Map<String, String> before = new HashMap<>(described);
             before.putAll(differing);
-            differing
-                    .keySet()
-                    .removeIf(other ->
-                            !other.equals(key) && !ConfigRisk.contextKeys().contains(other));
-            String place = differing.entrySet().stream()
-                    .map(value -> value.getKey() + "=" + value.getValue())
-                    .collect(Collectors.joining(" and "));
-            for (ConfigRisk risk : ConfigRisk.between(topic, key, before, withEdits(before, edits))) {
+            for (ConfigRisk risk : ConfigRisk.between(topic, key, before, edits.applyTo(before))) {
                 if (risk.risk() != Risk.SAFE && !risk.isAssumed() && found.add(risk.risk())) {
-                    further.add(new ConfigRisk(
-                            risk.risk(),
-                            risk.reason() + " on broker " + broker
-                                    + (place.isEmpty() ? "" : ", where the topic inherits " + place)));
+                    further.add(new ConfigRisk(risk.risk(), risk.reason() + describePlace(broker, key, differing)));
                 }
             }
         }
@@ -205,6 +228,16 @@ public final class ReplicaDefaults {
                 .filter(risk -> !found.contains(risk.risk()))
                 .ifPresent(further::add);
         return further;
+    }
+
+    /** Names the broker, and those of its differing defaults on which the risk of the key depends. */
+    private static String describePlace(int broker, String key, Map<String, String> differingDefaults) {
+        String inherited = differingDefaults.entrySet().stream()
+                .filter(value ->
+                        value.getKey().equals(key) || ConfigRisk.contextKeys().contains(value.getKey()))
+                .map(value -> value.getKey() + "=" + value.getValue())
+                .collect(Collectors.joining(" and "));
+        return " on broker " + broker + (inherited.isEmpty() ? "" : ", where the topic inherits " + inherited);
     }
 
     /**
@@ -220,9 +253,9 @@ public final class ReplicaDefaults {
         needed.retainAll(InheritedConfigs.topicKeys());
         needed.retainAll(described.keySet());
         needed.removeAll(overriddenKeys);
-        return !edits.containsValue(Optional.<String>empty())
+        return !edits.removesAnyOverride()
                 && InheritedConfigs.replicaBrokers(topic, state.onlineBrokers()).stream()
-                        .allMatch(broker -> state.describedTopicDefaults().containsKey(broker)
+                        .allMatch(broker -> Answer.of(state, broker) != Answer.NOT_ASKED
                                 && inheritedFrom(state, broker).keySet().containsAll(needed));
     }
 
@@ -233,8 +266,7 @@ public final class ReplicaDefaults {
      */
     public boolean hasUnansweredBroker(ClusterState state) {
         return InheritedConfigs.replicaBrokers(topic, state.onlineBrokers()).stream()
-                .map(state.describedTopicDefaults()::get)
-                .anyMatch(defaults -> defaults != null && defaults.values().isEmpty());
+                .anyMatch(broker -> Answer.of(state, broker) == Answer.UNANSWERED);
     }
 
     private Map<String, String> inheritedFrom(ClusterState state, int broker) {
@@ -245,12 +277,5 @@ public final class ReplicaDefaults {
                 .forEach((key, value) -> values.put(key, value.value()));
         values.keySet().removeIf(key -> overriddenKeys.contains(key) || !described.containsKey(key));
         return values;
-    }
-
-    private static Map<String, String> withEdits(Map<String, String> before, Map<String, Optional<String>> made) {
-        Map<String, String> after = new HashMap<>(before);
-        made.forEach((key, value) -> value.or(() -> InheritedConfigs.valueWithoutOverride(Map.of(), key))
-                .ifPresentOrElse(known -> after.put(key, known), () -> after.remove(key)));
-        return after;
     }
 }

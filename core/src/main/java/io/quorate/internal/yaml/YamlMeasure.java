@@ -23,24 +23,60 @@ import org.snakeyaml.engine.v2.events.ScalarEvent;
  * keeping a value.
  */
 final class YamlMeasure {
-    /** The expanded size of one value. While a collection is open, this also holds the state of its parsing. */
+    /** The expanded size of one value. That of a collection grows until the collection ends. */
     private static final class Size {
         long values = 1;
         long characters;
         int height;
-        boolean open;
-        boolean mapping;
-        boolean expectsValue;
-        boolean afterMergeKey;
+        boolean isMapping;
+    }
+
+    /** What the next value of an open collection is. */
+    private enum Next {
+        LIST_ITEM,
+        KEY,
+        VALUE,
+        VALUE_OF_MERGE_KEY
+    }
+
+    /** A list or mapping that has begun, and has not ended yet. */
+    private static final class OpenCollection {
+        final Size size;
+        /** For the list of a merge key: the anchors in it. Merging one again adds nothing. */
+        final @Nullable Set<Size> merged;
+
+        Next next;
         boolean hasOtherThanMappings;
         boolean hasRepeats;
-        /** For the list of a merge key: the anchors in it. Merging one again adds nothing. */
-        @Nullable
-        Set<Size> merged;
+
+        OpenCollection(Size size, @Nullable Set<Size> merged) {
+            this.size = size;
+            this.merged = merged;
+            this.next = size.isMapping ? Next.KEY : Next.LIST_ITEM;
+        }
+
+        /** If this is the list of a merge key, records the alias in it. Returns true if the list already had the alias. */
+        boolean recordAliasAndCheckIfMergedTwice(Size anchored) {
+            boolean isRepeat = merged != null && !merged.add(anchored);
+            hasRepeats |= isRepeat;
+            return isRepeat;
+        }
+
+        void add(Size child, boolean isMergeKey) {
+            size.values += child.values;
+            size.characters += child.characters;
+            size.height = Math.max(size.height, child.height + 1);
+            hasOtherThanMappings |= !child.isMapping;
+            next = switch (next) {
+                case LIST_ITEM -> Next.LIST_ITEM;
+                case KEY -> isMergeKey ? Next.VALUE_OF_MERGE_KEY : Next.VALUE;
+                case VALUE, VALUE_OF_MERGE_KEY -> Next.KEY;
+            };
+        }
     }
 
     private final YamlLimits limits;
-    private final Deque<Size> open = new ArrayDeque<>();
+    private final Deque<OpenCollection> open = new ArrayDeque<>();
     private final Map<String, Size> anchors = new HashMap<>();
     private long values;
     private long characters;
@@ -54,7 +90,7 @@ final class YamlMeasure {
             anchors.clear();
         } else if (event instanceof AliasEvent alias) {
             Size size = anchored(alias.getAlias().getValue(), line);
-            if (!recordAliasAndCheckIfMergedTwice(size)) {
+            if (open.isEmpty() || !open.element().recordAliasAndCheckIfMergedTwice(size)) {
                 countAndCheckLimits(size, line);
                 addToParent(size, false);
             }
@@ -66,36 +102,22 @@ final class YamlMeasure {
         } else if (event instanceof CollectionStartEvent start) {
             Size size = begin(start.getAnchor(), line);
             size.height = 1;
-            size.open = true;
-            size.mapping = start instanceof MappingStartEvent;
-            if (!size.mapping && start.getAnchor().isEmpty() && !open.isEmpty() && open.element().afterMergeKey) {
-                size.merged = new HashSet<>();
-            }
+            size.isMapping = start instanceof MappingStartEvent;
+            boolean isMergeList = !size.isMapping
+                    && start.getAnchor().isEmpty()
+                    && !open.isEmpty()
+                    && open.element().next == Next.VALUE_OF_MERGE_KEY;
             countAndCheckLimits(size, line);
-            open.push(size);
+            open.push(new OpenCollection(size, isMergeList ? new HashSet<>() : null));
         } else if (event instanceof CollectionEndEvent) {
-            Size size = open.pop();
-            size.open = false;
-            size.merged = null;
+            OpenCollection ended = open.pop();
             // A list with anything but mappings is not merged, but read as an ordinary value. Its repeated aliases
             // would then expand, although they were not counted.
-            if (size.hasRepeats && size.hasOtherThanMappings) {
+            if (ended.hasRepeats && ended.hasOtherThanMappings) {
                 throw new YamlException(line, "the list of a merge key (<<) may contain only mappings");
             }
-            addToParent(size, false);
+            addToParent(ended.size, false);
         }
-    }
-
-    /**
-     * If the open collection is the list of a merge key, records the alias in it. Returns true if that list already had the alias.
-     */
-    private boolean recordAliasAndCheckIfMergedTwice(Size size) {
-        Size list = open.peek();
-        if (list == null || list.merged == null || list.merged.add(size)) {
-            return false;
-        }
-        list.hasRepeats = true;
-        return true;
     }
 
     private Size begin(Optional<Anchor> anchor, int line) {
@@ -115,7 +137,7 @@ final class YamlMeasure {
                     line,
                     "invalid YAML: found an undefined alias; if the value that begins with * is meant as text, put it in quotes");
         }
-        if (size.open) {
+        if (open.stream().anyMatch(enclosing -> enclosing.size == size)) {
             throw new YamlException(line, "alias *" + name + " refers to a value that contains it");
         }
         return size;
@@ -137,14 +159,8 @@ final class YamlMeasure {
     }
 
     private void addToParent(Size size, boolean isMergeKey) {
-        Size parent = open.peek();
-        if (parent != null) {
-            parent.values += size.values;
-            parent.characters += size.characters;
-            parent.height = Math.max(parent.height, size.height + 1);
-            parent.hasOtherThanMappings |= !size.mapping;
-            parent.expectsValue = parent.mapping && !parent.expectsValue;
-            parent.afterMergeKey = parent.expectsValue && isMergeKey;
+        if (!open.isEmpty()) {
+            open.element().add(size, isMergeKey);
         }
     }
 }

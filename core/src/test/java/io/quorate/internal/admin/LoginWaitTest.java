@@ -7,13 +7,14 @@ import io.quorate.time.ManualTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.Test;
 
 class LoginWaitTest {
     @Test
     void theListenerHearsOfEachAttemptAndOnceOfTheEnd() {
-        List<String> heard = new ArrayList<>();
+        List<Optional<String>> heard = new ArrayList<>();
         LoginWait logins = new LoginWait(ManualTime.startingAt(Instant.EPOCH));
         logins.allowWhile(() -> true, heard::add);
 
@@ -23,8 +24,8 @@ class LoginWaitTest {
         assertThat(result).isEqualTo("done");
         assertThat(heard)
                 .satisfiesExactly(
-                        first -> assertThat(first).contains("attempt 1 of 7", "expired"),
-                        second -> assertThat(second).contains("attempt 2 of 7"),
+                        first -> assertThat(first.orElseThrow()).contains("attempt 1 of 7", "expired"),
+                        second -> assertThat(second.orElseThrow()).contains("attempt 2 of 7"),
                         end -> assertThat(end).isEmpty());
     }
 }

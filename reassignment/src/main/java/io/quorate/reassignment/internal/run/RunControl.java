@@ -201,7 +201,7 @@ public final class RunControl {
      * Lets calls wait out a failed login, and reports those waits as stalls. It is for a run that has started, and so has logged in once.
      */
     public void allowLoginWaits() {
-        logins.allowWhile(() -> true, why -> stalls.accept(why.isEmpty() ? List.of() : List.of(why)));
+        logins.allowWhile(() -> true, why -> stalls.accept(why.stream().toList()));
     }
 
     public LoginWait logins() {
