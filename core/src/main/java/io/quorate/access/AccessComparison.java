@@ -31,8 +31,7 @@ final class AccessComparison {
                 state.access().acls(),
                 !policy.grants().isEmpty(),
                 "set authorizer.class.name on the brokers and controllers",
-                acls -> comparison.drifts.addAll(
-                        new AclComparison(policy, acls, state.withoutAcls(), ranges).drifts()));
+                acls -> comparison.drifts.addAll(AclComparison.findDrifts(policy, acls, state.withoutAcls(), ranges)));
         comparison.compareSection(
                 state.access().quotas(),
                 !policy.quotas().isEmpty(),

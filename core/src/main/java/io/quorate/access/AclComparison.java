@@ -24,8 +24,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Finds the ACL drifts for {@link AccessComparison}: first the declared ACLs that are missing, then the existing ACLs that are not
- * declared. The constructor does the whole comparison. An ACL is <em>owned</em> if its resource matches {@link AccessPolicy#owned()}; only
- * undeclared ACLs that are owned may be removed.
+ * declared. An ACL is <em>owned</em> if its resource matches {@link AccessPolicy#owned()}; only undeclared ACLs that are owned may be
+ * removed.
  */
 final class AclComparison {
     private static final String USER_PREFIX = "User:";
@@ -54,7 +54,8 @@ final class AclComparison {
     private final Map<AclBinding, String> blockedGrantByDenial = new LinkedHashMap<>();
     private final List<AccessDrift> drifts = new ArrayList<>();
 
-    AclComparison(AccessPolicy policy, Collection<AclBinding> acls, WithoutAcls withoutAcls, HostRanges ranges) {
+    private AclComparison(
+            AccessPolicy policy, Collection<AclBinding> acls, WithoutAcls withoutAcls, HostRanges ranges) {
         this.policy = policy;
         this.ranges = ranges;
         this.seen = new HashSet<>(acls);
@@ -69,8 +70,9 @@ final class AclComparison {
             }
         }
         Set<AclBinding> toRemove = undeclared.stream().filter(this::isOwned).collect(Collectors.toSet());
-        this.staying = new AclIndex(
-                acls.stream().filter(acl -> !toRemove.contains(acl)).toList());
+        List<AclBinding> kept =
+                acls.stream().filter(acl -> !toRemove.contains(acl)).toList();
+        this.staying = new AclIndex(kept);
         this.undeclaredDenials = new AclIndex(
                 undeclared.stream().filter(acl -> !AclRules.allows(acl)).toList());
         this.neededDenials = new NeededDenials(
@@ -79,16 +81,15 @@ final class AclComparison {
         this.mayBeOpen = withoutAcls == WithoutAcls.PERHAPS_ALLOWED;
         this.aclsOfAllPrincipals = AclIndex.ignoringPrincipals(mayBeOpen ? acls : List.of());
         this.aclsOfAllPrincipalsAfter = AclIndex.ignoringPrincipals(
-                mayBeOpen
-                        ? Stream.concat(acls.stream().filter(acl -> !toRemove.contains(acl)), declared.stream())
-                                .toList()
-                        : List.of());
-        policy.grants().forEach(grant -> addGrantDrifts(grant, withoutAcls));
-        undeclared.forEach(this::addUndeclaredAclDrift);
+                mayBeOpen ? Stream.concat(kept.stream(), declared.stream()).toList() : List.of());
     }
 
-    List<AccessDrift> drifts() {
-        return drifts;
+    static List<AccessDrift> findDrifts(
+            AccessPolicy policy, Collection<AclBinding> acls, WithoutAcls withoutAcls, HostRanges ranges) {
+        AclComparison comparison = new AclComparison(policy, acls, withoutAcls, ranges);
+        policy.grants().forEach(grant -> comparison.addGrantDrifts(grant, withoutAcls));
+        comparison.undeclared.forEach(comparison::addUndeclaredAclDrift);
+        return comparison.drifts;
     }
 
     private void addGrantDrifts(AccessGrant grant, WithoutAcls withoutAcls) {

@@ -35,52 +35,64 @@ final class ConfigPlanBasis {
     private final Map<String, Optional<String>> writes = new TreeMap<>();
     private final Set<String> secrets = new TreeSet<>();
     private final Set<String> reloads = new TreeSet<>();
-    private final Set<Integer> readBrokers = new TreeSet<>();
-    private final Set<Integer> unreadBrokers = new TreeSet<>();
+    private final Set<Integer> readBrokers;
+    private final Set<Integer> unreadBrokers;
     private final RetentionPins pins;
 
     ConfigPlanBasis(ObservedConfigs seen, ConfigUpdate change) {
         this.change = change;
         this.clusterId = seen.state().clusterId();
         this.topicId = seen.topic().map(Topic::id);
-        change.edits().forEach((key, wanted) -> {
-            before.put(key, seen.own(key));
-            // Write a value that differs. Always write a logger's level, because brokers do not show whether it is
-            // inherited, and a keystore or truststore path, because the write makes the broker reload the file.
-            if (!Values.certainlyEquals(seen.own(key), wanted)
-                    || Resources.isLoggers(change.resource())
-                    || (wanted.isPresent() && Values.isStorePath(key))) {
-                writes.put(key, wanted);
-            }
-            if (wanted.isPresent()
-                    && Values.isStorePath(key)
-                    && seen.brokers().values().stream()
-                            .anyMatch(broker ->
-                                    Values.certainlyEquals(broker.settings().effectiveValue(key), wanted))) {
-                reloads.add(key);
-            }
-            if (ConfigKeys.isSensitive(seen, key)) {
-                secrets.add(key);
-            }
-        });
+        change.edits().forEach((key, wanted) -> addEdit(seen, key, wanted));
+        Map<Integer, BrokerSettings> brokers =
+                Resources.isBrokers(change.resource()) ? settingsOfReadBrokers(seen) : Map.of();
+        this.readBrokers = Set.copyOf(brokers.keySet());
+        this.unreadBrokers =
+                change.resource().equals(Resources.CLUSTER) ? knownBrokersExcept(seen, readBrokers) : Set.of();
+        this.pins = RetentionPins.of(brokers, Map.of(change.resource().name(), writes));
+    }
+
+    private void addEdit(ObservedConfigs seen, String key, Optional<String> wanted) {
+        before.put(key, seen.own(key));
+        // Write a value that differs. Always write a logger's level, because brokers do not show whether it is
+        // inherited, and a keystore or truststore path, because the write makes the broker reload the file.
+        if (!Values.certainlyEquals(seen.own(key), wanted)
+                || Resources.isLoggers(change.resource())
+                || (wanted.isPresent() && Values.isStorePath(key))) {
+            writes.put(key, wanted);
+        }
+        if (wanted.isPresent()
+                && Values.isStorePath(key)
+                && seen.brokers().values().stream()
+                        .anyMatch(broker ->
+                                Values.certainlyEquals(broker.settings().effectiveValue(key), wanted))) {
+            reloads.add(key);
+        }
+        if (ConfigKeys.isSensitive(seen, key)) {
+            secrets.add(key);
+        }
+    }
+
+    private static Map<Integer, BrokerSettings> settingsOfReadBrokers(ObservedConfigs seen) {
         Map<Integer, BrokerSettings> brokers = new TreeMap<>();
         seen.brokers().forEach((nodeId, broker) -> {
-            if (broker.isRead() && Resources.isBrokers(change.resource())) {
+            if (broker.isRead()) {
                 brokers.put(nodeId, broker.settings());
             }
         });
-        readBrokers.addAll(brokers.keySet());
-        if (change.resource().equals(Resources.CLUSTER)) {
-            unreadBrokers.addAll(seen.brokers().keySet());
-            // kafka-clients before 4.0 do not list a broker that is down, so only its replicas show it.
-            seen.state()
-                    .topics()
-                    .orElse(Map.of())
-                    .values()
-                    .forEach(topic -> unreadBrokers.addAll(InheritedConfigs.replicaBrokers(topic, Set.of())));
-            unreadBrokers.removeAll(readBrokers);
-        }
-        this.pins = RetentionPins.of(brokers, Map.of(change.resource().name(), writes));
+        return brokers;
+    }
+
+    private static Set<Integer> knownBrokersExcept(ObservedConfigs seen, Set<Integer> excluded) {
+        Set<Integer> brokers = new TreeSet<>(seen.brokers().keySet());
+        // kafka-clients before 4.0 do not list a broker that is down, so only its replicas show it.
+        seen.state()
+                .topics()
+                .orElse(Map.of())
+                .values()
+                .forEach(topic -> brokers.addAll(InheritedConfigs.replicaBrokers(topic, Set.of())));
+        brokers.removeAll(excluded);
+        return brokers;
     }
 
     /** Pins do not change effective values, so they are not among the {@link #facts()}, and an undo leaves them in place. */

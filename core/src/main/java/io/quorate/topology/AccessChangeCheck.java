@@ -56,9 +56,13 @@ final class AccessChangeCheck {
                 !runningSettings.getOrDefault("authorizer.class.name", "").isBlank();
         // Between two declared topologies, every difference is intended. A node that reports nothing cannot be
         // compared.
-        if (before.declared().isPresent() || !former.hasKnownProperties()) {
-            return;
+        if (before.declared().isEmpty() && former.hasKnownProperties()) {
+            compareListeners(before);
+            warnIfAllowEveryoneIsDropped(former);
         }
+    }
+
+    private void compareListeners(Predecessor before) {
         for (Listener listener : after.listeners()) {
             // Compare the listeners that this node already has, which its "listeners" setting names.
             if (NodeListeners.names(runningSettings.getOrDefault("listeners", ""))
@@ -72,8 +76,10 @@ final class AccessChangeCheck {
                 comparePrincipals(listener);
             }
         }
-        // The old file sets this authorizer key, but the broker hides its value, so dropping the key can only be a
-        // warning.
+    }
+
+    /** The broker hides the value that this key has in the old file, so dropping the key can only be a warning. */
+    private void warnIfAllowEveryoneIsDropped(FormerNode former) {
         if (hasAuthorizer
                 && former.keysWithUnknownValue().contains(ALLOW_EVERYONE)
                 && !newFile.containsKey(ALLOW_EVERYONE)) {

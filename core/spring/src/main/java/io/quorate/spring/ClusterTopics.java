@@ -47,27 +47,36 @@ final class ClusterTopics {
         this.propertyTopics = fromProperties.topics();
         this.namedByVariables = namedByVariables;
         Map<String, TopicPolicy> merged = new TreeMap<>();
+        selectCheckableBeans().stream()
+                .collect(Collectors.groupingBy(NewTopic::name, TreeMap::new, Collectors.toList()))
+                .forEach((name, same) -> adoptBeans(name, same).ifPresent(policy -> merged.put(name, policy)));
+        this.policies = mergeWithProperties(merged);
+    }
+
+    /** Returns the beans of this admin. If they must all be left to Spring, adds the reason to {@code unchecked} and returns none. */
+    private List<NewTopic> selectCheckableBeans() {
         List<NewTopic> selected = admin.select(found);
         if (admin.isOpaque() && !selected.isEmpty()) {
             unchecked.add(
                     "The NewTopic beans are left to " + admin.admin().getClass().getName()
                             + ", which is a proxy, or overrides how it connects or finds them.");
-            selected = List.of();
+            return List.of();
         } else if (!selected.isEmpty() && sources.isRejected(admin.admin())) {
             // They have no effect without Quorate, so they must neither create a topic nor stop the application.
             unchecked.add("The NewTopic beans are left to KafkaAdmin, which cannot connect, because it lacks the"
                     + " security settings of the other clients. Set them under spring.kafka or spring.kafka.admin.");
-            selected = List.of();
+            return List.of();
         }
-        selected.stream()
-                .collect(Collectors.groupingBy(NewTopic::name, TreeMap::new, Collectors.toList()))
-                .forEach((name, same) -> adoptBeans(name, same).ifPresent(policy -> merged.put(name, policy)));
+        return selected;
+    }
+
+    private TopicPolicies mergeWithProperties(Map<String, TopicPolicy> merged) {
         try {
             TopicPolicies.Builder others = TopicPolicies.builder();
             merged.values().stream()
                     .filter(policy -> !propertyTopics.contains(policy.subject()))
                     .forEach(others::topic);
-            this.policies = TopicPolicies.merge(List.of(
+            return TopicPolicies.merge(List.of(
                     fromProperties.with(policy -> merged.getOrDefault(policy.subject(), policy)), others.build()));
         } catch (IllegalArgumentException e) {
             throw Refusals.newTopics(String.valueOf(e.getMessage()));

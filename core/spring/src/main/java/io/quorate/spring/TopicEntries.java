@@ -59,6 +59,10 @@ final class TopicEntries {
                 Stream.of(names.getPropertyNames()).forEach(name -> recordProperty(name, source, environment));
             }
         }
+        applyVariables(beanTopics);
+    }
+
+    private void applyVariables(Set<String> beanTopics) {
         // Spring has bound the first token of each variable as a key. Such an entry is removed below, unless its key is
         // also written elsewhere, or a variable that overrides no topic declares a new topic with it.
         Set<String> invented = variables.keySet().stream()

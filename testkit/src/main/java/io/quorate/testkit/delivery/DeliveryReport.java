@@ -87,6 +87,17 @@ public final class DeliveryReport {
         problems.forEach(problem -> causes.computeIfAbsent(problem, known::explain));
         this.inconclusive = List.copyOf(evidence.gaps);
         this.unreplicated = List.copyOf(evidence.unreplicated);
+        addSummaryLines(ledger, evidence);
+        this.chart = ledger.chart(
+                "Delivery check, seed " + seed,
+                toString(),
+                problems.stream()
+                        .collect(Collectors.groupingBy(
+                                problem -> problem.item().key(),
+                                Collectors.collectingAndThen(Collectors.toList(), this::counts))));
+    }
+
+    private void addSummaryLines(Ledger ledger, Evidence evidence) {
         List<String> notTested =
                 Stream.concat(inconclusive.stream(), evidence.limits.stream()).toList();
         if (!notTested.isEmpty()) {
@@ -102,13 +113,6 @@ public final class DeliveryReport {
         if (!evidence.exercised().isEmpty()) {
             summary.add("  Exercised: " + String.join("; ", evidence.exercised()));
         }
-        this.chart = ledger.chart(
-                "Delivery check, seed " + seed,
-                toString(),
-                problems.stream()
-                        .collect(Collectors.groupingBy(
-                                problem -> problem.item().key(),
-                                Collectors.collectingAndThen(Collectors.toList(), this::counts))));
     }
 
     /** {@return the number of items that were submitted successfully} */
