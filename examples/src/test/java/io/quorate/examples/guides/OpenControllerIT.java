@@ -9,7 +9,7 @@ import io.quorate.deploy.lint.ManifestLint;
 import io.quorate.health.HealthStatus;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPolicy;
-import io.quorate.testkit.link.Links;
+import io.quorate.testkit.link.internal.Links;
 import io.quorate.topology.OpenControllerListener;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.nio.file.Files;

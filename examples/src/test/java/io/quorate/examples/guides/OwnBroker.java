@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.guides;
 
-import io.quorate.testkit.link.Front;
-import io.quorate.testkit.link.Links;
-import io.quorate.testkit.link.Traffic;
+import io.quorate.testkit.link.internal.Front;
+import io.quorate.testkit.link.internal.Links;
+import io.quorate.testkit.link.internal.Traffic;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.io.IOException;
 import java.net.InetAddress;

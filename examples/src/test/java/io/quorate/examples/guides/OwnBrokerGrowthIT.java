@@ -9,7 +9,7 @@ import io.quorate.observe.ConnectionDiagnosis;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.reassignment.durability.DurabilityStep;
-import io.quorate.testkit.link.Links;
+import io.quorate.testkit.link.internal.Links;
 import io.quorate.topology.QuorumFinding;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.RestartPolicy;

@@ -3,7 +3,7 @@ package io.quorate.testkit.cluster;
 
 import io.quorate.testkit.cluster.internal.connected.ConnectedTestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
-import io.quorate.testkit.link.Links;
+import io.quorate.testkit.link.internal.Links;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -265,12 +265,6 @@ public interface TestCluster extends AutoCloseable {
     /** {@return the directory of the cluster, with one subdirectory per node} */
     Path directory();
 
-    /**
-     * {@return the proxied network links of a cluster that was built with {@link TestClusterBuilder#links()}} Closing the cluster also
-     * closes the links.
-     * @throws IllegalStateException if the nodes are connected directly
-     */
-    Links links();
 
     /**
      * Registers a resource to close with the cluster, before the nodes stop. Resources are closed in reverse order.

@@ -15,7 +15,7 @@ import io.quorate.testkit.cluster.internal.spec.MetadataStore;
 import io.quorate.testkit.cluster.internal.spec.Wiring;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.distribution.KafkaRelease;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.security.Security;
 import java.nio.file.Path;
 import java.time.Duration;

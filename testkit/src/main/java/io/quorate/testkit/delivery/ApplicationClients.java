@@ -4,7 +4,7 @@ package io.quorate.testkit.delivery;
 import io.quorate.testkit.cluster.internal.OpenClusters;
 import io.quorate.testkit.cluster.internal.jvm.NodeJar;
 import io.quorate.testkit.delivery.internal.ClientAgent;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.load.WorkloadException;
 import java.io.IOException;

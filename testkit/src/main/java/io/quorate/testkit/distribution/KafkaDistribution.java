@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.distribution;
 
+import io.quorate.testkit.internal.QuorateCache;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@
 package io.quorate.testkit.fault;
 
 import io.quorate.testkit.internal.StaticCalls;
-import io.quorate.testkit.time.NodeClock;
+import io.quorate.testkit.fault.internal.NodeClock;
 import java.io.IOException;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.IllegalClassFormatException;

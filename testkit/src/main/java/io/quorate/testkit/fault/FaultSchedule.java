@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
+import io.quorate.testkit.cluster.internal.HasLinks;
+
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
 import io.quorate.testkit.internal.Texts;
@@ -130,7 +132,7 @@ public final class FaultSchedule {
                     null);
         }
         if (needsLinks(steps.stream().map(FaultStep::kind).toList())) {
-            cluster.links(); // throws, with advice, if the cluster was built without links
+            HasLinks.linksOf(cluster); // throws, with advice, if the cluster was built without links
         }
         return ScheduleRunner.run(this, cluster);
     }

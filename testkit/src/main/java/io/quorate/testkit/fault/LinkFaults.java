@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
-import io.quorate.testkit.link.Link;
-import io.quorate.testkit.link.LinkCondition;
+import io.quorate.testkit.cluster.internal.HasLinks;
+
+import io.quorate.testkit.link.internal.ProxiedLink;
+import io.quorate.testkit.link.internal.LinkCondition;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -13,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects network faults on the {@linkplain io.quorate.testkit.link.Link links} (connections) between one node and its peers. Requires a
+ * Injects network faults on the links (connections) between one node and its peers. Requires a
  * cluster that was built with {@link io.quorate.testkit.cluster.TestClusterBuilder#links()}. A node's connections to itself are never
  * affected.
  *
@@ -106,17 +108,17 @@ public final class LinkFaults {
      * @return how many connections were reset
      */
     public int reset() {
-        return faults.cluster().links().reset(links(target.nodeId(faults.cluster())));
+        return HasLinks.linksOf(faults.cluster()).reset(links(target.nodeId(faults.cluster())));
     }
 
     private Fault impose(String what, LinkCondition condition) {
         int nodeId = target.nodeId(faults.cluster());
-        var suffering = faults.cluster().links().impose(links(nodeId), condition);
+        var suffering = HasLinks.linksOf(faults.cluster()).impose(links(nodeId), condition);
         return faults.register(
                 nodeId, "links of node " + nodeId + " with " + describe() + " " + what, suffering::close);
     }
 
-    private Predicate<Link> links(int nodeId) {
+    private Predicate<ProxiedLink> links(int nodeId) {
         Set<Peers> kinds = peers == null ? EnumSet.allOf(Peers.class) : EnumSet.copyOf(peers);
         Set<Integer> others = nodes;
         Direction side = direction;
@@ -127,7 +129,7 @@ public final class LinkFaults {
     }
 
     /** The id of the node at the other end of a link, or -1, which no node has, for a client. */
-    private static int otherEnd(Link link, int nodeId) {
+    private static int otherEnd(ProxiedLink link, int nodeId) {
         return link.leaves(nodeId) ? link.to() : link.from().orElse(-1);
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
-import io.quorate.testkit.link.Traffic;
+import io.quorate.testkit.link.internal.Traffic;
 
 /** The kinds of peer at the other end of a node's connections, for use with {@link LinkFaults}. */
 public enum Peers {

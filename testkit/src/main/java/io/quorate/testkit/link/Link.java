@@ -1,47 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.link;
 
-import java.util.OptionalInt;
 
-/**
- * A network link: all connections that one side opens to another for one kind of traffic. Requests and responses use the same link.
- *
- * @param from the node that opens the connections, or empty for clients
- * @param to the node that accepts them, or {@link #ZOOKEEPER}
- * @param traffic the kind of traffic
- */
-public record Link(OptionalInt from, int to, Traffic traffic) {
+/** Names the ends of a test cluster's network links that are no Kafka nodes. */
+public final class Link {
     /** The pseudo node id that represents ZooKeeper. */
     public static final int ZOOKEEPER = -1;
 
-    /**
-     * Returns whether the given node is at exactly one end of this link.
-     *
-     * @param nodeId a node
-     * @return whether a network fault on this node can affect the link
-     */
-    public boolean touches(int nodeId) {
-        return !isWithin() && (to == nodeId || leaves(nodeId));
-    }
-
-    /**
-     * Returns whether the given node opens the connections of this link.
-     *
-     * @param nodeId a node
-     * @return whether it is the opening side
-     */
-    public boolean leaves(int nodeId) {
-        return from.isPresent() && from.getAsInt() == nodeId;
-    }
-
-    /** {@return whether this link connects a node to itself, so that no network lies between its ends} */
-    public boolean isWithin() {
-        return leaves(to);
-    }
-
-    @Override
-    public String toString() {
-        return (from.isPresent() ? "node " + from.getAsInt() : "clients") + " -> "
-                + (to == ZOOKEEPER ? "ZooKeeper" : "node " + to) + " (" + traffic + ")";
-    }
+    private Link() {}
 }

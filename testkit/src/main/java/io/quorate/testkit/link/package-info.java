@@ -1,7 +1,5 @@
-/**
- * TCP links that can be cut, slowed down and reset: in-process proxies that need neither root nor external tools, and are independent of
- * any cluster.
- */
+// SPDX-License-Identifier: Apache-2.0
+/** The ends of network links. To cut or slow down a link, use {@code Faults.links}. */
 @NullMarked
 package io.quorate.testkit.link;
 

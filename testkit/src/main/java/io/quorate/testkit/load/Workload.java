@@ -303,8 +303,8 @@ public final class Workload implements AutoCloseable {
 
     /**
      * Verifies that an application copied each record of this stopped workload to another topic, intact and exactly once. It does not
-     * matter which partition a record was copied to. The application can be a Kafka Streams application configured with
-     * {@link StreamsProperties}, or any other application that uses a consumer group. The application must be running or have finished, and
+     * matter which partition a record was copied to. The application can be a Kafka Streams application with
+     * {@code processing.guarantee=exactly_once_v2}, or any other application that uses a consumer group. The application must be running or have finished, and
      * it must copy each value unchanged. For an application that transforms values, use {@code DeliveryCheck}.
      *
      * @param applicationId the application's group id. The group's committed offsets indicate the application's progress

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The clock of the testkit. This interface is internal; it is public only because another Quorate package uses it.
+ * The clock of the testkit.
  *
  * <p>Thread-safe.
  */

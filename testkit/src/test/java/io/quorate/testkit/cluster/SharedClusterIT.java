@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.testkit.cluster.internal.jvm.NodeJava;
 import io.quorate.testkit.cluster.internal.shared.SharedClusters;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Target;
 import io.quorate.testkit.internal.FileDeletion;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
+import io.quorate.testkit.cluster.internal.HasLinks;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.Await;
@@ -8,9 +10,9 @@ import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
 import io.quorate.testkit.fault.Recovery;
-import io.quorate.testkit.link.LinkCondition;
-import io.quorate.testkit.link.Suffering;
-import io.quorate.testkit.link.Traffic;
+import io.quorate.testkit.link.internal.LinkCondition;
+import io.quorate.testkit.link.internal.Suffering;
+import io.quorate.testkit.link.internal.Traffic;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -206,7 +208,7 @@ class CutOffLeaderIT {
     }
 
     private void cut() {
-        cuts.add(cluster.links()
+        cuts.add(HasLinks.linksOf(cluster)
                 .impose(link -> link.to() == 2 && link.traffic() == Traffic.BROKER, LinkCondition.cut()));
     }
 

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /** What a cluster of processes and a cluster of containers have in common. */
-public abstract class ManagedCluster<N extends ManagedNode> implements TestCluster {
+public abstract class ManagedCluster<N extends ManagedNode> implements TestCluster, HasLinks {
     protected final ManagedNodes<N> nodes = new ManagedNodes<>();
     protected final ClosedFirst closedFirst = new ClosedFirst();
     protected final ClusterFiles files;

@@ -3,7 +3,7 @@ package io.quorate.testkit.security.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.security.Security;
 import io.quorate.testkit.time.Time;
 import java.io.IOException;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster.internal.connected;
 
+import io.quorate.testkit.cluster.internal.HasLinks;
+
 import io.quorate.testkit.cluster.Endpoint;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -11,7 +13,7 @@ import io.quorate.testkit.cluster.internal.Membership;
 import io.quorate.testkit.cluster.internal.NodeLookup;
 import io.quorate.testkit.cluster.internal.OpenClusters;
 import io.quorate.testkit.distribution.KafkaDistribution;
-import io.quorate.testkit.link.Links;
+import io.quorate.testkit.link.internal.Links;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -30,7 +32,7 @@ import org.apache.kafka.common.Node;
  * An existing cluster that the testkit did not start, returned by {@code TestCluster.connect}. It is observed only through an admin client,
  * so operations on processes, files and links throw {@link UnsupportedOperationException}. Closing it stops no node.
  */
-public class ConnectedTestCluster implements TestCluster {
+public class ConnectedTestCluster implements TestCluster, HasLinks {
     private final Map<String, Object> clientConfig;
     private final String bootstrapServers;
     private final String reason;

@@ -12,7 +12,7 @@ import io.quorate.testkit.cluster.internal.Membership;
 import io.quorate.testkit.cluster.internal.OpenClusters;
 import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
 import io.quorate.testkit.distribution.KafkaDistribution;
-import io.quorate.testkit.link.Links;
+import io.quorate.testkit.link.internal.Links;
 import io.quorate.testkit.time.Time;
 import java.nio.file.Path;
 import java.time.Instant;

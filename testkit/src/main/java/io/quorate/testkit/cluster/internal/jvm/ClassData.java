@@ -8,7 +8,7 @@ import io.quorate.testkit.cluster.internal.Await;
 import io.quorate.testkit.cluster.internal.ShortDigest;
 import io.quorate.testkit.cluster.internal.spec.Wiring;
 import io.quorate.testkit.distribution.KafkaDistribution;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.internal.FileDeletion;
 import io.quorate.testkit.time.Time;
 import java.io.IOException;

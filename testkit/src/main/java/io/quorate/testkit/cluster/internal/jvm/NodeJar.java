@@ -2,7 +2,7 @@
 package io.quorate.testkit.cluster.internal.jvm;
 
 import io.quorate.testkit.cluster.TestClusterException;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.internal.StaticCalls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public final class NodeJar {
             "io/quorate/testkit/time/Time.class",
             "io/quorate/testkit/time/SystemTime.class",
             "io/quorate/testkit/security/internal/PlainUsers.class",
-            "io/quorate/testkit/cluster/NodeSelectorProvider.class",
+            "io/quorate/testkit/cluster/internal/jvm/NodeSelectorProvider.class",
             "quorate-log4j.properties",
             "quorate-log4j2.properties");
 

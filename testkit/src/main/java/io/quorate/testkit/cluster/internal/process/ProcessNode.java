@@ -22,7 +22,7 @@ import io.quorate.testkit.cluster.internal.storage.StorageLayout;
 import io.quorate.testkit.cluster.internal.storage.StorageTemplate;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.distribution.KafkaRelease;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -7,7 +7,7 @@ import io.quorate.testkit.cluster.internal.jvm.SharedLife;
 import io.quorate.testkit.cluster.internal.shared.SharedLease;
 import io.quorate.testkit.cluster.internal.spec.Wiring;
 import io.quorate.testkit.distribution.KafkaDistribution;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
 import io.quorate.testkit.cluster.internal.spec.MetadataStore;
 import io.quorate.testkit.cluster.internal.spec.NodeProperties;
 import io.quorate.testkit.distribution.KafkaDistribution;
-import io.quorate.testkit.link.Links;
+import io.quorate.testkit.link.internal.Links;
 import io.quorate.testkit.security.internal.ClusterSecurity;
 import io.quorate.testkit.time.Time;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.quorate.testkit.cluster.internal.spec.MetadataStore;
 import io.quorate.testkit.cluster.internal.spec.Wiring;
 import io.quorate.testkit.cluster.internal.storage.StorageTemplate;
 import io.quorate.testkit.distribution.KafkaDistribution;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

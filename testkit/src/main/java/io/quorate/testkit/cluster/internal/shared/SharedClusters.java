@@ -10,7 +10,7 @@ import io.quorate.testkit.cluster.internal.process.ProcessTestCluster;
 import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
 import io.quorate.testkit.cluster.internal.spec.MetadataStore;
 import io.quorate.testkit.cluster.internal.spec.Wiring;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.security.internal.ClusterSecurity;
 import java.io.IOException;
 import java.io.UncheckedIOException;

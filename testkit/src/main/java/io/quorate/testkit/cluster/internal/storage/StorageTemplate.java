@@ -4,7 +4,7 @@ package io.quorate.testkit.cluster.internal.storage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.testkit.distribution.KafkaDistribution;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

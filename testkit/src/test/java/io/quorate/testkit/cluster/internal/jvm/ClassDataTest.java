@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.testkit.cluster.TestClusterException;
 import io.quorate.testkit.cluster.internal.spec.Wiring;
 import io.quorate.testkit.distribution.KafkaDistribution;
-import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.link;
+package io.quorate.testkit.link.internal;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,8 +9,8 @@ import java.net.UnknownHostException;
 import java.util.OptionalInt;
 
 /**
- * Internal class that provides the loopback address from which a test cluster's node opens its connections. The class is public only
- * because another Quorate package uses it. All of 127.0.0.0/8 is loopback on Linux. The proxies of {@link Links} identify a node by this
+ * Provides the loopback address from which a test cluster's node opens its connections.
+ * All of 127.0.0.0/8 is loopback on Linux. The proxies of {@link Links} identify a node by this
  * address and never inspect the traffic. The proxies therefore work with TLS and SASL, and with releases that do not identify the node in
  * their requests.
  */

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.link;
+package io.quorate.testkit.link.internal;
+
+import io.quorate.testkit.link.Link;
 
 import java.net.InetSocketAddress;
 
 /**
- * Internal record that describes a proxy port in front of a node's listener. It is public only because another Quorate package uses it.
+ * A proxy port in front of a node's listener.
  *
  * @param port the port that clients and other nodes connect to
  * @param nodeId the node behind the proxy, or {@link Link#ZOOKEEPER}

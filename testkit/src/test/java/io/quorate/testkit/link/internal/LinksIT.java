@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.link;
+package io.quorate.testkit.link.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -121,8 +121,8 @@ class LinksIT {
             roundTrip(client, 2);
             assertThat(links.connections())
                     .isEqualTo(Map.of(
-                            new Link(OptionalInt.of(300), 7, Traffic.BROKER), 1,
-                            new Link(OptionalInt.empty(), 7, Traffic.CLIENT), 1));
+                            new ProxiedLink(OptionalInt.of(300), 7, Traffic.BROKER), 1,
+                            new ProxiedLink(OptionalInt.empty(), 7, Traffic.CLIENT), 1));
         }
     }
 

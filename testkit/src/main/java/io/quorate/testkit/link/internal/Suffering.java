@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.link;
+package io.quorate.testkit.link.internal;
 
 import java.util.function.Predicate;
 
-/** Internal handle to an active network fault. This class is public only because another Quorate package uses it. Thread-safe. */
+/** A handle to an active network fault. Thread-safe. */
 public final class Suffering implements AutoCloseable {
     private final LinkLoop loop;
-    private final Predicate<Link> which;
+    private final Predicate<ProxiedLink> which;
     private final LinkCondition condition;
 
-    Suffering(LinkLoop loop, Predicate<Link> which, LinkCondition condition) {
+    Suffering(LinkLoop loop, Predicate<ProxiedLink> which, LinkCondition condition) {
         this.loop = loop;
         this.which = which;
         this.condition = condition;
     }
 
-    boolean concerns(Link link) {
+    boolean concerns(ProxiedLink link) {
         return which.test(link);
     }
 

@@ -18,7 +18,7 @@ import java.util.Map;
  * workload.judgePassage("copier", "out", Duration.ofSeconds(60)).throwIfNotClean();
  * }</pre>
  */
-public final class StreamsProperties {
+final class StreamsProperties {
     private static final int MAX_REPLICAS = 3;
 
     private StreamsProperties() {}
@@ -33,7 +33,7 @@ public final class StreamsProperties {
      * @param stateDirectory the state directory, which must be unique to each instance
      * @return a new map, to which you can add serdes and other configs
      */
-    public static Map<String, Object> exactlyOnce(
+    static Map<String, Object> exactlyOnce(
             Map<String, ?> clientConfig, String applicationId, int brokers, Path stateDirectory) {
         if (applicationId.isBlank() || brokers < 1) {
             throw new IllegalArgumentException(

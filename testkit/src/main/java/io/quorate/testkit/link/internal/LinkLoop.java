@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.link;
+package io.quorate.testkit.link.internal;
 
 import io.quorate.testkit.time.Time;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class LinkLoop implements Runnable {
     private final Thread thread = new Thread(this, "quorate-links");
     private final Queue<FutureTask<?>> tasks = new ConcurrentLinkedQueue<>();
     private final Set<Connection> connections = new HashSet<>();
-    private final Map<Link, LinkState> links = new HashMap<>();
+    private final Map<ProxiedLink, LinkState> links = new HashMap<>();
     private final List<Suffering> activeFaults = new ArrayList<>();
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(1 << 16);
     private long nextDue = Long.MAX_VALUE;
@@ -150,7 +150,7 @@ final class LinkLoop implements Runnable {
             InetSocketAddress peer = (InetSocketAddress) near.getRemoteAddress();
             // The peer's address shows which node connects. Any other peer is a client.
             var from = NodeAddress.nodeAt(peer.getAddress());
-            Link link = new Link(from, front.nodeId(), from.isPresent() ? front.forNodes() : Traffic.CLIENT);
+            ProxiedLink link = new ProxiedLink(from, front.nodeId(), from.isPresent() ? front.forNodes() : Traffic.CLIENT);
             LinkState state = links.computeIfAbsent(link, key -> new LinkState(key, conditionOf(key)));
             Connection connection = new Connection(state, near, front.destination(), selector);
             connection.attach();
@@ -161,7 +161,7 @@ final class LinkLoop implements Runnable {
         }
     }
 
-    private LinkCondition conditionOf(Link link) {
+    private LinkCondition conditionOf(ProxiedLink link) {
         return LinkCondition.all(activeFaults.stream()
                 .filter(suffering -> suffering.concerns(link))
                 .map(Suffering::condition)
@@ -198,7 +198,7 @@ final class LinkLoop implements Runnable {
                 .forEach(connection -> connection.reschedule(now));
     }
 
-    int reset(Predicate<Link> which) {
+    int reset(Predicate<ProxiedLink> which) {
         List<Connection> some = connections.stream()
                 .filter(connection -> which.test(connection.link().link()))
                 .toList();
@@ -207,8 +207,8 @@ final class LinkLoop implements Runnable {
         return some.size();
     }
 
-    Map<Link, Integer> connections() {
-        Map<Link, Integer> counts = new HashMap<>();
+    Map<ProxiedLink, Integer> connections() {
+        Map<ProxiedLink, Integer> counts = new HashMap<>();
         connections.forEach(connection -> counts.merge(connection.link().link(), 1, Integer::sum));
         return Map.copyOf(counts);
     }

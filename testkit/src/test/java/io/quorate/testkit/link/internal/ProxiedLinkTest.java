@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.link;
+package io.quorate.testkit.link.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,19 +12,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class LinkTest {
+class ProxiedLinkTest {
     @Test
     void aNodeIsTouchedByLinksToOthersAndNotByThoseToItself() {
-        Link from = new Link(OptionalInt.of(1), 2, Traffic.BROKER);
+        ProxiedLink from = new ProxiedLink(OptionalInt.of(1), 2, Traffic.BROKER);
         assertThat(from.touches(1)).isTrue();
         assertThat(from.touches(2)).isTrue();
         assertThat(from.touches(3)).isFalse();
         assertThat(from.leaves(1)).isTrue();
         assertThat(from.leaves(2)).isFalse();
-        assertThat(new Link(OptionalInt.of(1), 1, Traffic.CONTROLLER).touches(1))
+        assertThat(new ProxiedLink(OptionalInt.of(1), 1, Traffic.CONTROLLER).touches(1))
                 .isFalse();
-        assertThat(new Link(OptionalInt.empty(), 1, Traffic.CLIENT).touches(1)).isTrue();
-        assertThat(new Link(OptionalInt.empty(), 1, Traffic.CLIENT)).hasToString("clients -> node 1 (CLIENT)");
+        assertThat(new ProxiedLink(OptionalInt.empty(), 1, Traffic.CLIENT).touches(1)).isTrue();
+        assertThat(new ProxiedLink(OptionalInt.empty(), 1, Traffic.CLIENT)).hasToString("clients -> node 1 (CLIENT)");
     }
 
     @ParameterizedTest
@@ -64,7 +64,7 @@ class LinkTest {
     @Test
     void aNarrowLaneKeepsBytesBackAsLongAsThoseBeforeThem() {
         LinkState.Lane lane = new LinkState(
-                        new Link(OptionalInt.empty(), 1, Traffic.CLIENT), LinkCondition.bandwidth(1_000))
+                        new ProxiedLink(OptionalInt.empty(), 1, Traffic.CLIENT), LinkCondition.bandwidth(1_000))
                 .requests();
         assertThat(lane.scheduleArrival(0, 500)).isEqualTo(500_000_000);
         assertThat(lane.scheduleArrival(0, 500)).isEqualTo(1_000_000_000);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.distribution;
+package io.quorate.testkit.internal;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal class that manages a cache directory for files that are slow to create. The directory may be deleted at any time; its contents
- * are recreated. The class is public only because another Quorate package uses it.
+ * Manages a cache directory for files that are slow to create. The directory may be deleted at any time; its contents
+ * are recreated.
  *
  * <p>The system property {@value #PROPERTY} sets the location. The default is {@code $XDG_CACHE_HOME/quorate}, or {@code ~/.cache/quorate}
  * if that environment variable is not set.

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.distribution;
+package io.quorate.testkit.internal;
+
+import io.quorate.testkit.distribution.JarList;
+import io.quorate.testkit.distribution.KafkaRelease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

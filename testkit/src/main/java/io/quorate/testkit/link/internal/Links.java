@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.link;
+package io.quorate.testkit.link.internal;
 
 import io.quorate.testkit.time.Time;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * Proxies in front of the listeners of a cluster's nodes. One thread serves all proxies, and each connection uses only two sockets. A proxy
- * identifies a peer by its {@linkplain NodeAddress source address}, so all peers of a listener can use the same proxy port. A {@link Link}
+ * identifies a peer by its {@linkplain NodeAddress source address}, so all peers of a listener can use the same proxy port. A {@link ProxiedLink}
  * groups the connections from one peer to one node for one kind of traffic, and is created on first use.
  *
  * <p>Thread-safe.
@@ -69,7 +69,7 @@ public final class Links implements AutoCloseable {
      * @param condition the fault to apply
      * @return a handle; close the handle to remove the fault
      */
-    public Suffering impose(Predicate<Link> which, LinkCondition condition) {
+    public Suffering impose(Predicate<ProxiedLink> which, LinkCondition condition) {
         Suffering suffering = new Suffering(loop, which, condition);
         loop.call(() -> loop.impose(suffering));
         return suffering;
@@ -81,12 +81,12 @@ public final class Links implements AutoCloseable {
      * @param which selects the links
      * @return how many connections were reset
      */
-    public int reset(Predicate<Link> which) {
+    public int reset(Predicate<ProxiedLink> which) {
         return loop.call(() -> loop.reset(which));
     }
 
     /** {@return the number of open connections per link} Links without an open connection are omitted. */
-    public Map<Link, Integer> connections() {
+    public Map<ProxiedLink, Integer> connections() {
         return loop.call(loop::connections);
     }
 

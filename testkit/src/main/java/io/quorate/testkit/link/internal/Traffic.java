@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.link;
+package io.quorate.testkit.link.internal;
 
 /** The kind of traffic on a network link of a test cluster. */
 public enum Traffic {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.cluster;
+package io.quorate.testkit.cluster.internal.jvm;
 
-import io.quorate.testkit.cluster.internal.jvm.NodeJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,8 +15,8 @@ import java.nio.channels.spi.AbstractSelector;
 import java.nio.channels.spi.SelectorProvider;
 
 /**
- * Internal class that binds a node's outgoing connections to the node's own loopback address. The class is public only because the node's
- * process loads it. The class depends only on the JDK, because it runs on the class path of any Kafka release. Every Kafka release opens
+ * Binds a node's outgoing connections to the node's own loopback address. The node's process loads this class
+ * by name. The class depends only on the JDK, because it runs on the class path of any Kafka release. Every Kafka release opens
  * its sockets through the selector provider, so Kafka's classes need no changes.
  */
 public final class NodeSelectorProvider extends SelectorProvider {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.time;
+package io.quorate.testkit.fault.internal;
 
 /**
- * Internal clock that a Kafka node reads after a test has shifted the node's time. This class is public only because the node's process
- * loads it. It runs on the class path of any Kafka release, so it uses nothing but the JDK. Tests should not call it.
+ * The clock that a Kafka node reads after a test has shifted the node's time. It runs on the class path of any Kafka release, so it uses
+ * nothing but the JDK.
  */
 public final class NodeClock {
     private static volatile long offsetMillis;

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.link;
+package io.quorate.testkit.link.internal;
 
 /** A link's current condition and the bandwidth in use in each direction. Only the thread of the {@link LinkLoop} uses this class. */
 final class LinkState {
-    private final Link link;
+    private final ProxiedLink link;
     private LinkCondition condition;
     private final Lane requests = new Lane();
     private final Lane responses = new Lane();
 
-    LinkState(Link link, LinkCondition condition) {
+    LinkState(ProxiedLink link, LinkCondition condition) {
         this.link = link;
         this.condition = condition;
     }
 
-    Link link() {
+    ProxiedLink link() {
         return link;
     }
 
