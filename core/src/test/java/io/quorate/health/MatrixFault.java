@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.testkit.link.Link;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
@@ -18,7 +16,7 @@ import io.quorate.testkit.distribution.KafkaRelease;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Peers;
 import io.quorate.testkit.fault.Target;
-import io.quorate.testkit.link.internal.ProxiedLink;
+import io.quorate.testkit.link.Link;
 import io.quorate.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;

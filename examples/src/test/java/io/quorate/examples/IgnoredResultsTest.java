@@ -43,12 +43,7 @@ class IgnoredResultsTest {
                         .filter(method -> !isFlagged(method))
                         .map(method -> method.getOwner().getSimpleName() + "." + method.getName()))
                 .as("only calls that throw on failure, or are repeated until they succeed")
-                .containsOnly(
-                        "TopicReconciler.require",
-                        "Records.forEach",
-                        "Records.follow",
-                        "ThrottleLease.renew",
-                        "ThrottleLease.renewLogDirs");
+                .containsOnly("TopicReconciler.require", "Records.forEach", "Records.follow");
         assertThat(api.stream().filter(IgnoredResultsTest::isFlagged).map(JavaMethod::getFullName))
                 .anyMatch(name -> name.startsWith("io.quorate.reassignment.Reassignments.throttle("));
     }

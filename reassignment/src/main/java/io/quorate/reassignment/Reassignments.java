@@ -17,13 +17,14 @@ import io.quorate.reassignment.execute.DurabilityExecutor;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.internal.run.AdminGateway;
+import io.quorate.reassignment.internal.text.ThrottleTexts;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.json.PartitionAssignment;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
-import io.quorate.reassignment.plan.StoredPlan;
+import io.quorate.reassignment.plan.internal.access.PlanAccess;
 import io.quorate.reassignment.progress.DurabilityListener;
 import io.quorate.reassignment.progress.ReassignmentListener;
 import io.quorate.reassignment.throttle.DataRate;
@@ -217,13 +218,13 @@ public final class Reassignments {
 
     private ReassignmentPlan withThrottle(ReassignmentPlan plan) {
         return throttleText(plan.isExecutable() && !plan.isEmpty())
-                .map(plan::withThrottleText)
+                .map(text -> ThrottleTexts.addTo(ReassignmentPlan.class, plan, text))
                 .orElse(plan);
     }
 
     private DurabilityPlan withThrottle(DurabilityPlan plan) {
         return throttleText(plan.isExecutable() && !plan.isEmpty())
-                .map(plan::withThrottleText)
+                .map(text -> ThrottleTexts.addTo(DurabilityPlan.class, plan, text))
                 .orElse(plan);
     }
 
@@ -285,7 +286,7 @@ public final class Reassignments {
      *     1 MB/s
      */
     public ReassignmentPlan restorePlan(String json) {
-        return withThrottle(StoredPlan.restore(json, quorate.observe(), this::oldestRecords));
+        return withThrottle(PlanAccess.get().restore(json, quorate.observe(), this::oldestRecords));
     }
 
     /**

@@ -3,12 +3,12 @@ package io.quorate.reassignment;
 
 import io.quorate.reassignment.bench.CallCostCases;
 import io.quorate.reassignment.execute.DurabilityRefusalCases;
+import io.quorate.reassignment.internal.throttle.LaggingBrokerCases;
+import io.quorate.reassignment.internal.throttle.ThrottleLeaseCases;
 import io.quorate.reassignment.journal.TopicJournalCases;
 import io.quorate.reassignment.json.KafkaReassignPartitionsCases;
 import io.quorate.reassignment.observe.TrafficSamplerCases;
-import io.quorate.reassignment.throttle.LaggingBrokerCases;
 import io.quorate.reassignment.throttle.ReleasedRunCases;
-import io.quorate.reassignment.throttle.ThrottleLeaseCases;
 import io.quorate.testkit.cluster.Quorum;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;

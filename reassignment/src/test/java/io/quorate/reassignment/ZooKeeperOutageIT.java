@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment;
 
-import io.quorate.testkit.link.Link;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -27,7 +25,7 @@ import io.quorate.testkit.fault.Fault;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Peers;
 import io.quorate.testkit.fault.Target;
-import io.quorate.testkit.link.internal.ProxiedLink;
+import io.quorate.testkit.link.Link;
 import io.quorate.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.monitor;
 
-import io.quorate.testkit.link.Link;
-
 import static io.quorate.observe.Live.get;
 import static io.quorate.observe.Live.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,7 +16,7 @@ import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Peers;
 import io.quorate.testkit.fault.Target;
-import io.quorate.testkit.link.internal.ProxiedLink;
+import io.quorate.testkit.link.Link;
 import io.quorate.testkit.security.Security;
 import java.io.File;
 import java.io.IOException;

@@ -18,6 +18,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +101,7 @@ class HealerTest {
     @CsvSource({"10, false", "23, true", "0, false"})
     void aPersonDecidesWhetherToFillADisk(int gibibytes, boolean waits) {
         var disk = new LogDirRoom("/data", OptionalLong.of(30L << 30), false, OptionalLong.of(100L << 30));
-        var map = ReplicaMap.builder(List.of(
+        var map = new ReplicaMapBuilder(List.of(
                         new PlacementBroker(1, null, PlacementBroker.Status.OFFLINE, 1, List.of()),
                         PlacementBroker.available(2, null),
                         new PlacementBroker(3, null, PlacementBroker.Status.AVAILABLE, 1, List.of(disk))))

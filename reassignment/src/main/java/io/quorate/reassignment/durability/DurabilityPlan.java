@@ -24,6 +24,7 @@ import io.quorate.reassignment.durability.DurabilityStep.RaiseMinIsr;
 import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
 import io.quorate.reassignment.durability.DurabilityStep.SpreadLeaders;
 import io.quorate.reassignment.durability.internal.VoterStatus;
+import io.quorate.reassignment.internal.text.ThrottleTexts;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.result.AbstractPlan;
 import java.util.ArrayList;
@@ -49,6 +50,10 @@ import org.apache.kafka.common.Uuid;
  * {@code docs/json.md}. {@code Reassignments.restoreDurabilityPlan} reads it back.
  */
 public final class DurabilityPlan extends AbstractPlan {
+    static {
+        ThrottleTexts.register(DurabilityPlan.class, DurabilityPlan::withThrottleText);
+    }
+
     private final String clusterId;
     private final DurabilityPolicy policy;
     private final String policyText;
@@ -110,12 +115,12 @@ public final class DurabilityPlan extends AbstractPlan {
 
     /**
      * {@return a copy whose {@linkplain #describe() text} names a throttle, if the plan has steps} {@code Reassignments} calls this method
-     * for its plans. It throttles nothing, and changes neither the facts nor the fingerprint.
+     * through {@link ThrottleTexts}. It throttles nothing, and changes neither the facts nor the fingerprint.
      *
      * @param text the sentence that names the throttle
      */
     @CheckReturnValue
-    public DurabilityPlan withThrottleText(String text) {
+    DurabilityPlan withThrottleText(String text) {
         return new DurabilityPlan(this, text);
     }
 

@@ -7,6 +7,8 @@ import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
 import io.quorate.reassignment.internal.ending.Leftovers;
+import io.quorate.reassignment.internal.journal.PlanRecords;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
@@ -14,8 +16,6 @@ import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.internal.steps.ReplicaSteps;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
-import io.quorate.reassignment.journal.PlanRecords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaStep
 
     private static final Duration DETACHED_POLL = Duration.ofMillis(250);
 
-    static boolean isRecordedIn(JournalState journal) {
+    static boolean isRecordedIn(RecordedRun journal) {
         return journal.phase().equals(Optional.of(PHASE));
     }
 
@@ -114,7 +114,7 @@ record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaStep
             return false;
         }
         try (JournalSession session = leftovers.journal().open(clusterId, planId)) {
-            boolean isInterrupted = JournalState.of(session).isInterrupted();
+            boolean isInterrupted = RecordedRun.of(session).isInterrupted();
             if (isInterrupted) {
                 session.append(phaseAt(leftovers.time().now()));
             }

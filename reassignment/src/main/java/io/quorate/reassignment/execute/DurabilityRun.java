@@ -23,6 +23,7 @@ import io.quorate.reassignment.durability.ReplaceVoter;
 import io.quorate.reassignment.durability.internal.VoterStatus;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
 import io.quorate.reassignment.internal.ending.Leftovers;
+import io.quorate.reassignment.internal.journal.PlanId;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.LeaderElection;
@@ -34,8 +35,7 @@ import io.quorate.reassignment.internal.run.Writes;
 import io.quorate.reassignment.internal.steps.ClusterSteps;
 import io.quorate.reassignment.internal.steps.ReplicaSteps;
 import io.quorate.reassignment.internal.steps.StepMeter;
-import io.quorate.reassignment.journal.PlanId;
-import io.quorate.reassignment.journal.TopicJournal;
+import io.quorate.reassignment.internal.topics.JournalTopics;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityEvent.Position;
 import io.quorate.reassignment.progress.DurabilityListener;
@@ -406,8 +406,8 @@ final class DurabilityRun {
     /** Runs a reassignment in this thread. A target that is not online is waited for, or another broker takes its place. */
     @CanIgnoreReturnValue
     private ReassignmentResult runReassignment(ReplicaSteps.StepPlan moves, ReassignmentListener meter) {
-        if (stepPlanId.isEmpty() && executor.leftovers().journal() instanceof TopicJournal journal) {
-            journal.createTopicsFor(plan.clusterId(), plan.policy());
+        if (stepPlanId.isEmpty()) {
+            JournalTopics.createFor(executor.leftovers().journal(), plan.clusterId(), plan.policy());
         }
         ReassignmentRun run = executor.prepareStep(moves, control, meter);
         moving = Optional.of(run.context().reporter());

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -19,9 +19,9 @@ final class FencedRun {
      * is fenced during its cleanup may have restored some without being able to record it.
      */
     static List<String> describeLeftovers(JournalSession journal) {
-        JournalState state;
+        RecordedRun state;
         try {
-            state = JournalState.of(journal);
+            state = RecordedRun.of(journal);
         } catch (RuntimeException e) {
             return List.of("throttles and cordons may stay, and the journal that lists them cannot be read ("
                     + e.getMessage() + ")" + REMEDY);

@@ -14,6 +14,8 @@ import io.quorate.observe.Section;
 import io.quorate.problem.Problem;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.ending.Unregistration;
+import io.quorate.reassignment.internal.journal.PlanId;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.moves.Adoption;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Route.Pace;
@@ -29,17 +31,15 @@ import io.quorate.reassignment.internal.run.RunRates;
 import io.quorate.reassignment.internal.run.RunReporter;
 import io.quorate.reassignment.internal.run.ThrottleKeeper;
 import io.quorate.reassignment.internal.steps.ReplicaSteps;
+import io.quorate.reassignment.internal.throttle.AdminThrottleGateway;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.MemoryJournal;
-import io.quorate.reassignment.journal.PlanId;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
-import io.quorate.reassignment.plan.StoredPlan;
+import io.quorate.reassignment.plan.internal.access.PlanAccess;
 import io.quorate.reassignment.progress.ReassignmentListener;
-import io.quorate.reassignment.throttle.AdminThrottleGateway;
 import io.quorate.reassignment.throttle.DataRate;
-import io.quorate.reassignment.throttle.ThrottleGateway;
 import io.quorate.reassignment.throttle.TimeWindow;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -264,10 +264,11 @@ public final class ReassignmentExecutor {
 
     private ReassignmentExecution start(ReassignmentPlan plan, String planId, List<Problem> problemsUnlessResumed) {
         ClusterState state = checkPlanAndObserve(plan);
-        RunClaims own = new RunClaims(gateway, "reassignment: " + StoredPlan.goalName(plan));
+        RunClaims own =
+                new RunClaims(gateway, "reassignment: " + PlanAccess.get().goalName(plan));
         try {
             own.pinTo(plan.clusterId());
-            Set<Integer> brokers = StoredPlan.brokers(plan);
+            Set<Integer> brokers = PlanAccess.get().brokers(plan);
             if (!brokers.isEmpty()) {
                 own.takeAtStart(brokers, () -> hasUnfinishedRun(plan.clusterId()), leftovers.time());
             }
@@ -327,11 +328,12 @@ public final class ReassignmentExecutor {
             }
             return resuming(run)
                     .start(
-                            StoredPlan.resume(
-                                    run.stored(),
-                                    run.history().plannedMoves(),
-                                    run.history().plannedTopicIds(),
-                                    state),
+                            PlanAccess.get()
+                                    .resume(
+                                            run.stored(),
+                                            run.history().plannedMoves(),
+                                            run.history().plannedTopicIds(),
+                                            state),
                             run.planId(),
                             HaltException.problemsOf(
                                     Problem.Kind.CONFLICT, List.of("Another process has ended the run meanwhile.")));
@@ -440,7 +442,7 @@ public final class ReassignmentExecutor {
         JournalSession opened = leftovers.journal().open(plan.clusterId(), takeover.planId());
         try {
             JournalSession session = new SharedSession(opened);
-            JournalState before = JournalState.of(session);
+            RecordedRun before = RecordedRun.of(session);
             if (!found.problems().isEmpty() && !before.isResumable()) {
                 throw HaltException.rejectedPlan(found.problems());
             }

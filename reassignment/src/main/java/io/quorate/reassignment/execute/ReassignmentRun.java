@@ -19,6 +19,8 @@ import io.quorate.reassignment.internal.ending.IncompleteMark;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.ending.LogDirDrain;
 import io.quorate.reassignment.internal.ending.PlacementCheck;
+import io.quorate.reassignment.internal.journal.PlanRecords;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.moves.Route;
@@ -34,11 +36,9 @@ import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
-import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
-import io.quorate.reassignment.plan.StoredPlan;
+import io.quorate.reassignment.plan.internal.access.PlanAccess;
 import io.quorate.reassignment.plan.internal.placement.GoalBrokers;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
@@ -84,7 +84,7 @@ final class ReassignmentRun {
     private final Instant begunAt;
 
     /** The journal as this process found it. */
-    private final JournalState journalAtStart;
+    private final RecordedRun journalAtStart;
 
     /** What the journal keeps beside the plan: the rates, and the durability run that this one is a step of. */
     private final Map<String, String> storedPlanFields;
@@ -117,7 +117,7 @@ final class ReassignmentRun {
 
     /** Prepares a run that owns the journal and has changed nothing yet. */
     ReassignmentRun(
-            RunContext context, MoveTable table, Takeover takeover, JournalState before, Map<String, String> fields) {
+            RunContext context, MoveTable table, Takeover takeover, RecordedRun before, Map<String, String> fields) {
         this.begunAt = before.begun()
                 .filter(begun -> before.isResumable())
                 .map(JournalRecord.PlanBegun::begunAt)
@@ -286,7 +286,7 @@ final class ReassignmentRun {
                     context.journal(),
                     context.plan(),
                     begunAt,
-                    StoredPlan.forJournal(context.plan(), storedPlanFields));
+                    PlanAccess.get().forJournal(context.plan(), storedPlanFields));
         }
         RunHistory.amend(
                 context.journal(), table, table.adopted().stream().mapToInt(step -> table.find(step.partition())));

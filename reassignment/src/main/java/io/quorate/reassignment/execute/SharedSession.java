@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalRecord.PhaseEntered;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class SharedSession implements JournalSession {
     private final JournalSession session;
     private final ReentrantLock lock = new ReentrantLock();
-    private final JournalState state;
+    private final RecordedRun state;
 
     /** Completes when the cancellation is written, or when the session is closed and there was no run to cancel. */
     private final CompletableFuture<Void> recorded = new CompletableFuture<>();
@@ -31,7 +31,7 @@ final class SharedSession implements JournalSession {
 
     SharedSession(JournalSession session) {
         this.session = session;
-        this.state = JournalState.of(session);
+        this.state = RecordedRun.of(session);
     }
 
     /** Writes a cancellation on a thread of its own, so that neither a slow journal nor an interrupt of the caller holds up the run. */

@@ -18,10 +18,11 @@ import io.quorate.reassignment.internal.run.ReceiverGuard;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.internal.run.ThrottleConflict;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.ReassignmentPlan;
-import io.quorate.reassignment.throttle.ThrottleGateway;
+import io.quorate.reassignment.plan.internal.placement.GoalRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -76,9 +77,8 @@ record StartCheck(
             List<Problem> problemsUnlessResumed) {
         List<Problem> problems = new ArrayList<>(problemsUnlessResumed);
         problems.addAll(Preflight.problems(plan, state));
-        if (plan.request().goal().requiresAllTopicsVisible()) {
-            plan.request()
-                    .omittedTopics(control.retryOnce(gateway::topicVisibility))
+        if (GoalRules.requiresAllTopicsVisible(plan.request().goal())) {
+            GoalRules.omittedTopics(plan.request(), control.retryOnce(gateway::topicVisibility))
                     .ifPresent(gap -> problems.add(gap.withMessage(gap.cause())));
         }
         Optional<RunHistory> history = leftovers.resumable(plan.clusterId(), planId);

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.ending.Leftovers;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.moves.Adoption;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
@@ -14,7 +15,6 @@ import io.quorate.reassignment.internal.run.ReassignmentRequests;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -117,7 +117,7 @@ final class Takeover {
             try (JournalSession session = leftovers.journal().open(clusterId, other)) {
                 noteMoved(session, ongoing);
                 Leftovers.dropUnregistered(session, state);
-                logDirCopies.addAll(Leftovers.logDirCopies(JournalState.of(session)));
+                logDirCopies.addAll(Leftovers.logDirCopies(RecordedRun.of(session)));
                 // Whether the new run carries on with any copy that may be in flight, between brokers or log dirs.
                 boolean continues = !table.adopted().isEmpty()
                         || ongoing.all().stream().anyMatch(table::wantsToKeep)
@@ -152,7 +152,7 @@ final class Takeover {
     }
 
     private void noteMoved(JournalSession session, Ongoing ongoing) {
-        if (JournalState.of(session).outcome().isPresent()) {
+        if (RecordedRun.of(session).outcome().isPresent()) {
             // That run has ended, and only has cleanup pending.
             return;
         }
@@ -180,7 +180,7 @@ final class Takeover {
                 values.add(record);
             }
         });
-        JournalState run = JournalState.of(session);
+        RecordedRun run = RecordedRun.of(session);
         Set<Integer> leaving = GoalBrokers.of(plan.request().goal()).removed();
         // An online broker's rate is inherited only if the throttle stays. An offline broker's cannot be restored now,
         // so it is inherited from an interrupted run, which has not reported it.
@@ -208,7 +208,7 @@ final class Takeover {
             List<JournalRecord> records = new ArrayList<>(inheritance.values());
             // A ThrottleRestored record serves as the key here: it has the resource and the config name, but no value.
             Set<JournalRecord> known =
-                    new HashSet<>(asRestored(JournalState.of(session).throttlesOwed()));
+                    new HashSet<>(asRestored(RecordedRun.of(session).throttlesOwed()));
             inheritance.images().stream()
                     .filter(image -> !known.contains(asRestored(image)))
                     .forEach(records::add);

@@ -6,12 +6,12 @@ import io.quorate.cluster.Partition;
 import io.quorate.error.JournalException;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.RequestLog;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,7 +42,7 @@ record UnfinishedRun(String planId, String stored, RunHistory history) {
         for (String planId : plans) {
             try (JournalSession session = journal.open(clusterId, planId)) {
                 RunHistory history = RunHistory.of(session);
-                JournalState state = history.state();
+                RecordedRun state = history.state();
                 if (state.isInterrupted()) {
                     return Optional.of(new UnfinishedRun(
                             planId,
@@ -69,7 +69,7 @@ record UnfinishedRun(String planId, String stored, RunHistory history) {
         for (String planId : journal.unfinished(clusterId)) {
             try (JournalSession session = journal.open(clusterId, planId)) {
                 RunHistory history = RunHistory.of(session);
-                JournalState state = history.state();
+                RecordedRun state = history.state();
                 if (state.isResumable()
                         && state.isIncomplete()
                         && history.isRollingBack()

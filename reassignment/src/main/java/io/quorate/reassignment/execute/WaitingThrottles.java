@@ -2,8 +2,8 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.internal.admin.LoginWait;
-import io.quorate.reassignment.throttle.ConfigChange;
-import io.quorate.reassignment.throttle.ThrottleGateway;
+import io.quorate.reassignment.internal.throttle.ConfigChange;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -17,7 +17,7 @@ public interface ReassignmentJournal {
      * Takes ownership of a cluster's journal and opens the records of one plan.
      *
      * @param clusterId the cluster
-     * @param planId the plan, for example from {@link PlanId}
+     * @param planId the id of the plan, which is the same for each run of that plan
      * @return a session to read and append records; the caller closes it
      * @throws JournalInUseException if another run owns the journal and cannot be fenced. If this call takes over the journal by
      *     fencing the earlier owner, that owner gets this exception at its next {@link JournalSession#append}

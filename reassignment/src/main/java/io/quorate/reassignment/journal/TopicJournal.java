@@ -6,6 +6,7 @@ import io.quorate.error.JournalInUseException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.claim.Lease;
 import io.quorate.reassignment.durability.DurabilityPolicy;
+import io.quorate.reassignment.internal.topics.JournalTopics;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -53,6 +54,10 @@ public final class TopicJournal implements ReassignmentJournal {
     private static final Logger LOGGER = LoggerFactory.getLogger(TopicJournal.class);
     static final String DEFAULT_TOPIC = "__quorate_reassignment";
 
+    static {
+        JournalTopics.register(TopicJournal.class, TopicJournal::createTopicsFor);
+    }
+
     private final JournalTopic topic;
     private final Duration lease;
 
@@ -81,7 +86,8 @@ public final class TopicJournal implements ReassignmentJournal {
     }
 
     /**
-     * Public only for durability runs, which call it before they open the journal. Opening creates the journal's topic, and makes Kafka
+     * Durability runs call this through {@link JournalTopics} before they open the journal.
+     * Opening creates the journal's topic, and makes Kafka
      * create {@code __transaction_state}, with defaults that may not meet the run's policy. This method creates such a topic as the policy
      * asks, if the policy covers it and the journal is in the given cluster. It never changes an existing topic. A failure is only logged,
      * because opening the journal needs fewer permissions.
@@ -89,7 +95,7 @@ public final class TopicJournal implements ReassignmentJournal {
      * @param clusterId the cluster that the policy is for
      * @param policy the policy of the run
      */
-    public void createTopicsFor(String clusterId, DurabilityPolicy policy) {
+    void createTopicsFor(String clusterId, DurabilityPolicy policy) {
         try {
             topic.createTopicsFor(clusterId, policy);
         } catch (JournalException e) {

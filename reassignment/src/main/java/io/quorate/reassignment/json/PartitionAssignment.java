@@ -4,8 +4,8 @@ package io.quorate.reassignment.json;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -160,7 +160,7 @@ public final class PartitionAssignment {
      */
     public ReplicaMap toReplicaMap(List<PlacementBroker> brokers, Sizes sizes) {
         requireWholeTopics();
-        ReplicaMapBuilder map = ReplicaMap.builder(brokers);
+        ReplicaMapBuilder map = new ReplicaMapBuilder(brokers);
         for (int index = 0; index < partitions.length; index++) {
             String topic = topics[topicOf[index]];
             if (partitions[index] == 0) {

@@ -16,8 +16,10 @@ import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ReplicaIntake;
 import io.quorate.problem.HasProblems;
 import io.quorate.problem.Problem;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.internal.bugs.KafkaBugWarnings;
 import io.quorate.reassignment.plan.internal.bugs.StrayReplicas;
+import io.quorate.reassignment.plan.internal.placement.GoalRules;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import io.quorate.reassignment.plan.internal.retention.Handover;
@@ -98,8 +100,8 @@ final class ClusterReading {
                     "the ongoing reassignments", state.reassignments().gaps()));
         }
         state.replicaGap().ifPresent(gap -> problems.add(notSeen(gap.subject().text(), gap.cause(), List.of(gap))));
-        if (request.goal().requiresAllTopicsVisible()) {
-            request.omittedTopics(state.topicVisibility())
+        if (GoalRules.requiresAllTopicsVisible(request.goal())) {
+            GoalRules.omittedTopics(request, state.topicVisibility())
                     .ifPresent(gap -> problems.add(notSeen("all topics", gap.cause(), List.of(gap))));
         }
         if (PlacementTask.mayCopyReplicas(request) && hasNoLogDirData(state)) {
@@ -138,7 +140,7 @@ final class ClusterReading {
         ReassignmentRequest request = plan.request();
         List<PlanWarning> warnings = new ArrayList<>();
         List<PlanProblem> problems = new ArrayList<>(StuckMoves.findProblems(plan, state));
-        request.omittedTopics(state.topicVisibility())
+        GoalRules.omittedTopics(request, state.topicVisibility())
                 .ifPresent(gap -> warnings.add(PlanWarning.unverified(
                         PlanWarning.Kind.BALANCE,
                         gap.withMessage("This plan is partial, and covers visible topics only: " + gap.cause()))));
@@ -155,7 +157,7 @@ final class ClusterReading {
             // A relief is always refused, because it cannot judge the unread disks. An empty plan is refused if it may
             // be empty only because of them: for a repair, which may have missed a failed log dir, or for a policy that
             // makes optional moves, which may have lacked a receiver.
-            if (request.goal().relieves()
+            if (GoalRules.relieves(request.goal())
                     || (plan.isEmpty() && request.goal() instanceof ReassignmentGoal.RepairLogDirs)
                     || (plan.isEmpty() && request.movement() != MovementPolicy.FORCED_ONLY)) {
                 problems.add(unread);
@@ -235,8 +237,8 @@ final class ClusterReading {
     private ReplicaMap buildReplicaMap() {
         List<Broker> brokers =
                 state.brokers().value().orElseThrow(() -> notObservedException("brokers", state.brokers()));
-        ReplicaMapBuilder map =
-                ReplicaMap.builder(brokers.stream().map(this::toPlacementBroker).toList());
+        ReplicaMapBuilder map = new ReplicaMapBuilder(
+                brokers.stream().map(this::toPlacementBroker).toList());
         for (Topic topic : state.topics()
                 .value()
                 .orElseThrow(() -> notObservedException("topics", state.topics()))

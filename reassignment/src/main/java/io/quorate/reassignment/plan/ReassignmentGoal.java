@@ -443,69 +443,6 @@ public sealed interface ReassignmentGoal {
         return new ExplicitTarget(List.of(placements));
     }
 
-    /** {@return the movement policy that applies if the request sets none} */
-    default MovementPolicy defaultMovement() {
-        return switch (this) {
-            case Rebalance _, MoveTopics _ -> MovementPolicy.FULL_BALANCE;
-            case AddBrokers _ -> MovementPolicy.NEW_BROKERS_ONLY;
-            case Decommission _,
-                    ReplaceBroker _,
-                    ChangeReplicationFactor _,
-                    RelieveBrokers _,
-                    RelieveDisks _,
-                    EvenLogDirs _,
-                    EmptyLogDir _,
-                    RepairLogDirs _,
-                    RepairRacks _,
-                    BalanceLeaders _,
-                    EvacuateLeadership _,
-                    ExplicitTarget _ -> MovementPolicy.FORCED_ONLY;
-        };
-    }
-
-    /**
-     * Returns whether the goal only moves data off brokers or disks that store too many bytes.
-     *
-     * @return {@code true} for {@link RelieveBrokers}, {@link RelieveDisks}, {@link EvenLogDirs} and {@link EmptyLogDir}
-     */
-    default boolean relieves() {
-        return switch (this) {
-            case RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _ -> true;
-            case Rebalance _,
-                    AddBrokers _,
-                    Decommission _,
-                    ReplaceBroker _,
-                    MoveTopics _,
-                    ChangeReplicationFactor _,
-                    RepairLogDirs _,
-                    RepairRacks _,
-                    BalanceLeaders _,
-                    EvacuateLeadership _,
-                    ExplicitTarget _ -> false;
-        };
-    }
-
-    /** {@return whether the goal covers everything that a broker hosts, and is therefore refused if topics are hidden} */
-    default boolean requiresAllTopicsVisible() {
-        return switch (this) {
-            case Decommission _,
-                    ReplaceBroker _,
-                    EvacuateLeadership _,
-                    RelieveBrokers _,
-                    RelieveDisks _,
-                    EvenLogDirs _,
-                    EmptyLogDir _ -> true;
-            case Rebalance _,
-                    AddBrokers _,
-                    MoveTopics _,
-                    ChangeReplicationFactor _,
-                    RepairLogDirs _,
-                    RepairRacks _,
-                    BalanceLeaders _,
-                    ExplicitTarget _ -> false;
-        };
-    }
-
     private static Set<Integer> ids(int... brokers) {
         return Set.copyOf(IntStream.of(brokers).boxed().toList());
     }

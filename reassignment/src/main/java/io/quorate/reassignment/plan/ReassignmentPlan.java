@@ -8,8 +8,9 @@ import io.quorate.internal.text.ReadableTimes;
 import io.quorate.problem.Finding;
 import io.quorate.problem.HasProblems;
 import io.quorate.problem.Problem;
+import io.quorate.reassignment.internal.text.ThrottleTexts;
+import io.quorate.reassignment.plan.internal.access.PlanAccess;
 import io.quorate.reassignment.plan.internal.stored.StoredMoves;
-import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import io.quorate.result.AbstractPlan;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,6 +35,11 @@ import org.jspecify.annotations.Nullable;
  * {@code text}; see {@code docs/json.md}. {@code Reassignments.restorePlan} reads it back.
  */
 public final class ReassignmentPlan extends AbstractPlan {
+    static {
+        PlanAccess.register(new GrantedPlanAccess());
+        ThrottleTexts.register(ReassignmentPlan.class, ReassignmentPlan::withThrottleText);
+    }
+
     private final String clusterId;
     private final ReassignmentRequest request;
     private final ReplicaMap before;
@@ -210,22 +216,6 @@ public final class ReassignmentPlan extends AbstractPlan {
     }
 
     /**
-     * Verifies the plan with code that is independent of the planner. The method checks the plan's figures, and these constraints of
-     * the request: scope and pins, which brokers may receive replicas, replication factors, limits on replicas, strict racks, and the
-     * replicas and log dirs of an explicit target. It also checks whether the cluster has changed since the plan was made.
-     *
-     * <p>The copies to a broker are compared with the free space of all its disks together, up to the limit of {@code RelieveDisks}. The
-     * method does not check each of those disks, their reserves, the quality of the balance, or that excluded brokers gain no leadership. A
-     * run does not call this method.
-     *
-     * @param state the cluster as it is now. To check only the plan itself, pass {@link #before()}
-     * @return the errors in the plan and the changes in the cluster
-     */
-    public PlanVerification verify(ReplicaMap state) {
-        return PlanVerifier.verify(this, state);
-    }
-
-    /**
      * {@return the plan as human-readable text: totals and lower bound, each move with its reason, broker load, warnings and problems} Long
      * lists are cut off after 20 entries; {@code ReassignmentReport} has figures for every broker and an HTML page with charts.
      */
@@ -283,11 +273,11 @@ public final class ReassignmentPlan extends AbstractPlan {
 
     /**
      * {@return a copy whose {@linkplain #describe() text} names a throttle, if the plan has moves} {@code Reassignments} calls this method
-     * for its plans. It throttles nothing, and changes neither the facts nor the fingerprint.
+     * through {@link ThrottleTexts}. It throttles nothing, and changes neither the facts nor the fingerprint.
      *
      * @param text the sentence that names the throttle
      */
-    public ReassignmentPlan withThrottleText(String text) {
+    ReassignmentPlan withThrottleText(String text) {
         return new ReassignmentPlan(this, explanation, elections, approved, Optional.of(text));
     }
 

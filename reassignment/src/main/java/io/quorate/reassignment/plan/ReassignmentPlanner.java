@@ -18,6 +18,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
 import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
 import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
 import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.internal.leaders.LeaderCorrection;
 import io.quorate.reassignment.plan.internal.leaders.LeaderGoals;
 import io.quorate.reassignment.plan.internal.placement.Placement;
@@ -141,7 +142,7 @@ public final class ReassignmentPlanner {
             return ClusterReading.withClusterFindings(
                     planWithLeaders(state.clusterId(), cluster, request, currentLeader), state, oldestRecords);
         }
-        ReplicaMap nothing = ReplicaMap.builder(List.of()).build();
+        ReplicaMap nothing = new ReplicaMapBuilder(List.of()).build();
         Placement none = Placement.failed(nothing, List.of(), unseen);
         return PlanAssembly.toPlan(state.clusterId(), nothing, request, none);
     }

@@ -2,8 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.cluster.Gap;
-import io.quorate.cluster.TopicVisibility;
+import io.quorate.reassignment.plan.internal.placement.GoalRules;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -191,27 +190,6 @@ public final class ReassignmentRequest {
         return capacities;
     }
 
-    /**
-     * Checks whether topics that this request needs might be hidden from the principal, and so be missing from the cluster's topic listing.
-     * If the goal names its topics explicitly, the result is always empty.
-     *
-     * @param visibility whether the listing omits topics that the principal may not describe
-     * @return the reason why topics may be missing, and the remedy; empty if the listing suffices
-     */
-    public Optional<Gap> omittedTopics(TopicVisibility visibility) {
-        boolean namesTopics = goal instanceof ReassignmentGoal.ExplicitTarget
-                || goal instanceof ReassignmentGoal.MoveTopics
-                || (goal instanceof ReassignmentGoal.ChangeReplicationFactor change && change.replicationFactor() == 0);
-        Set<String> hidden = visibility.hiddenTopics();
-        // Topics outside the scope fill disks, too.
-        return visibility
-                .gap()
-                .filter(gap -> !namesTopics
-                        && (hidden.isEmpty()
-                                || goal.relieves()
-                                || hidden.stream().anyMatch(this::inScope)));
-    }
-
     /** {@return the limits of the plan} */
     public Limits limits() {
         return limits;
@@ -264,8 +242,8 @@ public final class ReassignmentRequest {
 
         private Builder(ReassignmentGoal goal) {
             this.goal = Objects.requireNonNull(goal, "goal");
-            this.movement = goal.defaultMovement();
-            this.weight = goal.relieves() ? BalanceWeight.BYTES : BalanceWeight.COUNT;
+            this.movement = GoalRules.defaultMovement(goal);
+            this.weight = GoalRules.relieves(goal) ? BalanceWeight.BYTES : BalanceWeight.COUNT;
         }
 
         /**
@@ -280,7 +258,7 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets the quantity to balance. If the goal only {@linkplain ReassignmentGoal#relieves() relieves overfull brokers or disks}, the
+         * Sets the quantity to balance. If the goal only relieves overfull brokers or disks, or moves replicas between log dirs, the
          * default is {@link BalanceWeight#BYTES}. Otherwise, the default is {@link BalanceWeight#COUNT}.
          *
          * @param balance the weight

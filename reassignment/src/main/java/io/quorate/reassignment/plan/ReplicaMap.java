@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.internal.access.SlotArrays;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaMap {
     /** The value that {@link #size} returns if the size of a partition was not read. */
     public static final long UNKNOWN_SIZE = -1;
-
-    static final byte FAILED_LOG_DIR = -1;
 
     private final List<PlacementBroker> brokers;
     private final List<Topic> topics;
@@ -51,27 +50,12 @@ public final class ReplicaMap {
      */
     public record Topic(String name, Uuid id, int firstPartition, int partitionCount, int minInSyncReplicas) {}
 
-    /** The slots of all partitions. The arrays become the map's own. */
-    static final class Slots {
-        private final int[] first;
-        private final int[] brokers;
-        private final BitSet outOfSync;
-        private final byte @Nullable [] logDirs;
-
-        /**
-         * {@code logDirs} has each slot's index in its broker's log dirs plus 1, or 0 if unknown, or {@code FAILED_LOG_DIR}. It is null if
-         * no slot has a value.
-         */
-        Slots(int[] first, int[] brokers, BitSet outOfSync, byte @Nullable [] logDirs) {
-            this.first = first;
-            this.brokers = brokers;
-            this.outOfSync = outOfSync;
-            this.logDirs = logDirs;
-        }
-    }
-
     ReplicaMap(
-            List<PlacementBroker> brokers, List<Topic> topics, Slots slots, long[] sizes, BitSet ledByLeavingReplica) {
+            List<PlacementBroker> brokers,
+            List<Topic> topics,
+            SlotArrays slots,
+            long[] sizes,
+            BitSet ledByLeavingReplica) {
         this.ledByLeavingReplica = ledByLeavingReplica;
         this.brokers = List.copyOf(brokers);
         this.topics = List.copyOf(topics);
@@ -85,16 +69,6 @@ public final class ReplicaMap {
             Topic found = topics.get(topic);
             Arrays.fill(topicOf, found.firstPartition(), found.firstPartition() + found.partitionCount(), topic);
         }
-    }
-
-    /**
-     * Returns a builder for a map that initially has no topics.
-     *
-     * @param brokers the brokers of the cluster
-     * @return the builder
-     */
-    public static ReplicaMapBuilder builder(List<PlacementBroker> brokers) {
-        return new ReplicaMapBuilder(brokers);
     }
 
     /**
@@ -244,7 +218,7 @@ public final class ReplicaMap {
      * @return {@code true} if the replica is in a failed log dir
      */
     public boolean isInFailedLogDir(int slot) {
-        return logDirs != null && logDirs[slot] == FAILED_LOG_DIR;
+        return logDirs != null && logDirs[slot] == SlotArrays.FAILED_LOG_DIR;
     }
 
     /**
@@ -300,7 +274,7 @@ public final class ReplicaMap {
     /** Returns the same cluster with other replicas; what was out of sync is forgotten. The arrays become the map's own. */
     ReplicaMap with(int[] newFirstSlot, int[] newSlots) {
         return new ReplicaMap(
-                brokers, topics, new Slots(newFirstSlot, newSlots, new BitSet(), null), sizes, new BitSet());
+                brokers, topics, new SlotArrays(newFirstSlot, newSlots, new BitSet(), null), sizes, new BitSet());
     }
 
     /** Returns the partitions whose replicas or their order differ, in ascending order. */

@@ -8,6 +8,8 @@ import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.placement.GoalRules;
 import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,11 +28,11 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal class that rebuilds a plan from stored moves and the current cluster state. The rebuilt plan therefore has current partition
- * sizes, and the cluster's {@linkplain ReplicaMap replica placement} does not need to be stored. The class is public only because another
- * Quorate package uses it.
+ * Rebuilds a plan from stored moves and the current cluster state. The rebuilt plan therefore has current partition
+ * sizes, and the cluster's {@linkplain ReplicaMap replica placement} does not need to be stored. Other packages call it through
+ * {@code PlanAccess}.
  */
-public final class StoredPlan {
+final class StoredPlan {
     private StoredPlan() {}
 
     /** Adds everything that a run needs to {@code json}, except the moves between brokers. */
@@ -63,7 +65,7 @@ public final class StoredPlan {
      * @param plan the plan
      * @param more additional string fields to store in the JSON
      */
-    public static String forJournal(ReassignmentPlan plan, Map<String, String> more) {
+    static String forJournal(ReassignmentPlan plan, Map<String, String> more) {
         JsonObject json = new JsonObject();
         more.forEach(json::put);
         return JsonWriter.line(addHeader(plan, json)
@@ -84,7 +86,7 @@ public final class StoredPlan {
      * @param oldestRecords a function that returns the oldest record of each partition. The records of a partition that it
      *     omits may be of any age
      */
-    public static ReassignmentPlan restore(
+    static ReassignmentPlan restore(
             String json,
             ClusterState state,
             Function<Set<TopicPartition>, Map<TopicPartition, OldestRecord>> oldestRecords) {
@@ -96,7 +98,7 @@ public final class StoredPlan {
             List<PartitionMove> moves = StoredMoves.read(stored, "moves");
             ReplicaMap cluster = ReplicaMap.of(state);
             ReassignmentPlan plan = plan(stored, request, state.clusterId(), cluster, moves);
-            boolean mayMissTopics = request.hasTopicFilter() && request.goal().requiresAllTopicsVisible();
+            boolean mayMissTopics = request.hasTopicFilter() && GoalRules.requiresAllTopicsVisible(request.goal());
             (mayMissTopics
                             ? plan(stored, StoredRequest.readWithWidestScope(stored), state.clusterId(), cluster, moves)
                             : plan)
@@ -113,7 +115,7 @@ public final class StoredPlan {
      * @param topicIds the id of each topic that has a move, by topic name
      * @param state the cluster as it is now, with all topics
      */
-    public static ReassignmentPlan resume(
+    static ReassignmentPlan resume(
             String json, List<PartitionMove> moves, Map<String, Uuid> topicIds, ClusterState state) {
         // The run reserves space for all of its moves, including those in flight.
         Set<TopicPartition> moved = moves.stream().map(PartitionMove::partition).collect(Collectors.toSet());
@@ -172,7 +174,7 @@ public final class StoredPlan {
      * {@return the moves between log dirs}
      * @param json the JSON returned by {@link #forJournal}
      */
-    public static List<LogDirMove> logDirMoves(String json) {
+    static List<LogDirMove> logDirMoves(String json) {
         return StoredPlanJson.read(json, StoredPlan::logDirMoves);
     }
 
@@ -221,7 +223,7 @@ public final class StoredPlan {
                 name,
                 new ReplicaMap.Topic(name, id, 0, 0, 0),
                 (found, gone) -> found.id().equals(id) ? found : gone));
-        ReplicaMapBuilder map = ReplicaMap.builder(List.copyOf(brokers.values()));
+        ReplicaMapBuilder map = new ReplicaMapBuilder(List.copyOf(brokers.values()));
         for (ReplicaMap.Topic topic : topics.values()) {
             NavigableMap<Integer, List<Integer>> moved =
                     originals.getOrDefault(topic.name(), Collections.emptyNavigableMap());
@@ -258,7 +260,7 @@ public final class StoredPlan {
      * {@return the name of the plan's goal in tickets, journals and claims}
      * @param plan the plan
      */
-    public static String goalName(ReassignmentPlan plan) {
+    static String goalName(ReassignmentPlan plan) {
         return StoredRequest.storedName(plan.request().goal());
     }
 
@@ -266,7 +268,7 @@ public final class StoredPlan {
      * {@return the ids of all brokers that appear in the plan's moves or in its goal, such as the brokers to decommission}
      * @param plan the plan
      */
-    public static Set<Integer> brokers(ReassignmentPlan plan) {
+    static Set<Integer> brokers(ReassignmentPlan plan) {
         Set<Integer> brokers =
                 new TreeSet<>(StoredRequest.namedBrokers(plan.request().goal()));
         for (PartitionMove move : plan.moves()) {

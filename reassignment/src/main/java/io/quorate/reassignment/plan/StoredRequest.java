@@ -22,6 +22,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
 import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
 import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
 import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
+import io.quorate.reassignment.plan.internal.placement.GoalRules;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,7 +57,7 @@ final class StoredRequest {
                         .filter(partition -> request.isPinned(name, partition))
                         .forEach(partition -> pinned.computeIfAbsent(name, _ -> new ArrayList<>())
                                 .add(partition));
-            } else if (request.goal().requiresAllTopicsVisible()) {
+            } else if (GoalRules.requiresAllTopicsVisible(request.goal())) {
                 outOfScope.add(name);
             }
         }

@@ -4,7 +4,6 @@ package io.quorate.reassignment.progress;
 import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.PartitionMove;
-import io.quorate.reassignment.throttle.ThrottleEvent;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;

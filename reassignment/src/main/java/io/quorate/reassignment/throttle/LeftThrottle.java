@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.reassignment.internal.text.ConfigTexts;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -17,9 +18,9 @@ import org.apache.kafka.common.config.ConfigResource;
 public record LeftThrottle(ConfigResource resource, String key, String value, Optional<String> keep) {
     /** {@return a one-sentence description} */
     public String describe() {
-        String what = Texts.name(resource) + " has " + key + "=" + Texts.shortened(value);
+        String what = ConfigTexts.name(resource) + " has " + key + "=" + ConfigTexts.shortened(value);
         if (keep.isPresent()) {
-            return what + ", but only " + Texts.shortened(keep.get()) + " is being reassigned.";
+            return what + ", but only " + ConfigTexts.shortened(keep.get()) + " is being reassigned.";
         }
         return what
                 + (resource.type() == ConfigResource.Type.TOPIC

@@ -19,6 +19,13 @@ import io.quorate.observe.Section;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
+import io.quorate.reassignment.internal.text.ConfigTexts;
+import io.quorate.reassignment.internal.throttle.AdminThrottleGateway;
+import io.quorate.reassignment.internal.throttle.ConfigChange;
+import io.quorate.reassignment.internal.throttle.LeaseStatus;
+import io.quorate.reassignment.internal.throttle.ReplicaList;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
+import io.quorate.reassignment.internal.throttle.ThrottleLease;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import java.util.ArrayList;
@@ -114,7 +121,7 @@ public final class ThrottleJanitor {
         ThrottleGateway.Reading reading = gateway.read(resources(state));
         reading.failed()
                 .forEach((resource, error) ->
-                        gaps.add(AdminErrors.gap(new Subject.Part("throttle", Texts.subject(resource)), error)));
+                        gaps.add(AdminErrors.gap(new Subject.Part("throttle", ConfigTexts.subject(resource)), error)));
         return ThrottleReport.of(reading.found(), ongoing, movingLogDirs(online, reading.found(), gaps), gaps);
     }
 
@@ -174,7 +181,7 @@ public final class ThrottleJanitor {
                 changes.computeIfAbsent(left.resource(), _ -> new HashMap<>()).put(left.key(), change(left));
             } else {
                 String reason = "it has changed since it was reported, or could not be read again" + gaps;
-                Subject subject = Texts.subject(left.resource());
+                Subject subject = ConfigTexts.subject(left.resource());
                 kept.put(
                         left,
                         report.gaps().stream()
@@ -196,7 +203,7 @@ public final class ThrottleJanitor {
         removed.removeIf(left -> {
             KafkaException error = failed.get(left.resource());
             if (error != null) {
-                kept.put(left, AdminErrors.writeProblem(Texts.subject(left.resource()), error));
+                kept.put(left, AdminErrors.writeProblem(ConfigTexts.subject(left.resource()), error));
             }
             return error != null;
         });
@@ -244,9 +251,9 @@ public final class ThrottleJanitor {
         Map<String, ThrottleStatus> restored = new LinkedHashMap<>();
         for (String plan : journal.unfinished(state.clusterId())) {
             try (JournalSession session = journal.open(state.clusterId(), plan)) {
-                ThrottleStatus status = ThrottleLease.restore(gateway, session, state.onlineBrokers());
+                LeaseStatus status = ThrottleLease.restore(gateway, session, state.onlineBrokers());
                 // A second attempt reads again, so one lost request or response does not fail the restore.
-                ThrottleStatus last =
+                LeaseStatus last =
                         status.isComplete() ? status : ThrottleLease.restore(gateway, session, state.onlineBrokers());
                 restored.put(
                         plan,

@@ -5,6 +5,8 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
+import io.quorate.reassignment.internal.throttle.ReplicaList;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -3,11 +3,12 @@ package io.quorate.reassignment.throttle;
 
 import io.quorate.internal.text.Lines;
 import io.quorate.problem.Problem;
+import io.quorate.reassignment.internal.text.ConfigTexts;
+import io.quorate.reassignment.progress.ThrottleEvent;
 import io.quorate.result.OperationResult;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -28,26 +29,6 @@ public record ThrottleStatus(Map<ConfigResource, Problem> missing, List<Throttle
     /** {@return whether all throttle configs have their expected values} */
     public boolean isComplete() {
         return missing.isEmpty();
-    }
-
-    /**
-     * Returns whether a partition may be copied without exceeding the throttle rate. The topic's throttled replica lists must be set, and
-     * the throttle rate must be set on every sending or receiving broker. An offline sender is ignored, because it sends nothing.
-     *
-     * @param move the senders and receivers
-     * @param onlineBrokers the brokers that are alive
-     * @return {@code false} if the copy could run unthrottled
-     */
-    public boolean covers(InFlightMove move, Set<Integer> onlineBrokers) {
-        if (missing.containsKey(
-                new ConfigResource(ConfigResource.Type.TOPIC, move.partition().topic()))) {
-            return false;
-        }
-        return missing.keySet().stream()
-                .filter(resource -> resource.type() == ConfigResource.Type.BROKER)
-                .map(resource -> Integer.parseInt(resource.name()))
-                .noneMatch(broker -> move.adding().contains(broker)
-                        || (move.sources().contains(broker) && onlineBrokers.contains(broker)));
     }
 
     @Override
@@ -72,7 +53,7 @@ public record ThrottleStatus(Map<ConfigResource, Problem> missing, List<Throttle
         return isComplete()
                 ? "All throttle configs have their expected values."
                 : missing.entrySet().stream()
-                        .map(entry -> "Throttle of " + Texts.name(entry.getKey()) + " not updated: "
+                        .map(entry -> "Throttle of " + ConfigTexts.name(entry.getKey()) + " not updated: "
                                 + entry.getValue().message())
                         .sorted()
                         .collect(Lines.joining());

@@ -3,6 +3,7 @@ package io.quorate.reassignment.throttle;
 
 import io.quorate.internal.text.Lines;
 import io.quorate.problem.Problem;
+import io.quorate.reassignment.internal.text.ConfigTexts;
 import io.quorate.result.OperationResult;
 import java.util.Comparator;
 import java.util.List;
@@ -45,7 +46,7 @@ public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, Proble
                 + kept.entrySet().stream()
                         .map(entry ->
                                 Lines.next("Not removed: " + entry.getKey().key() + " of "
-                                        + Texts.name(entry.getKey().resource()) + ": "
+                                        + ConfigTexts.name(entry.getKey().resource()) + ": "
                                         + entry.getValue().message()))
                         .sorted()
                         .collect(Collectors.joining());

@@ -3,7 +3,7 @@ package io.quorate.reassignment.bench;
 
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -110,7 +110,7 @@ final class BenchCluster {
         for (int id = 0; id < brokers + empty; id++) {
             all.add(PlacementBroker.available(id, "r" + id % racks));
         }
-        ReplicaMapBuilder map = ReplicaMap.builder(all);
+        ReplicaMapBuilder map = new ReplicaMapBuilder(all);
         int partition = 0;
         for (int topic = 0; topic < topicEnds.size(); topic++) {
             map.topic(String.format("topic-%06d", topic), Uuid.ZERO_UUID, 1);

@@ -3,8 +3,8 @@ package io.quorate.reassignment.bench;
 
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TrafficRates;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -63,7 +63,7 @@ final class BusyCluster {
     BusyCluster(Shape shape, long seed, double young) {
         this.shape = shape;
         this.random = new SplittableRandom(seed * 1_000 + shape.all);
-        this.builder = ReplicaMap.builder(IntStream.range(0, shape.all)
+        this.builder = new ReplicaMapBuilder(IntStream.range(0, shape.all)
                 .mapToObj(id -> new PlacementBroker(
                         id,
                         "rack" + id % shape.racks(),

@@ -8,7 +8,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -45,7 +45,7 @@ final class GrownCluster {
         List<PlacementBroker> brokers = IntStream.range(0, old + step)
                 .mapToObj(id -> PlacementBroker.available(id, racks == 0 ? null : "r" + id % racks))
                 .toList();
-        ReplicaMapBuilder builder = ReplicaMap.builder(brokers);
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(brokers);
         int busy = 1 + random.nextInt(4);
         int quiet = 12 * brokers.size();
         for (int topic = 0; topic < busy + quiet; topic++) {

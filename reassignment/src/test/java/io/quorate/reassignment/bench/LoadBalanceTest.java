@@ -11,6 +11,7 @@ import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,7 @@ class LoadBalanceTest {
 
         ReassignmentPlan plan = BenchCase.ADD_QUARTER.plan(cluster, 100_000);
 
-        assertThat(plan.verify(cluster).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, cluster).findings()).isEmpty();
         assertThat(plan.bound().gap()).isLessThan(plan.bound().moves() / 100);
         assertThat(plan.describe()).doesNotContain("concentrated");
         List<BrokerLoad> loads = plan.after().loads();
@@ -76,7 +77,8 @@ class LoadBalanceTest {
                 .map(cluster -> {
                     ReassignmentPlan plan =
                             ReassignmentPlanner.plan("", cluster.map, operation.request(planner, cluster));
-                    assertThat(plan.verify(cluster.map).findings()).isEmpty();
+                    assertThat(PlanVerifier.verify(plan, cluster.map).findings())
+                            .isEmpty();
                     return new LoadScore(cluster, plan.after());
                 })
                 .toList();

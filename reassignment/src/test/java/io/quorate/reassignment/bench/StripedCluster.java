@@ -9,8 +9,8 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TrafficRates;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -227,7 +227,7 @@ final class StripedCluster {
     ReplicaMap map(List<List<Integer>> layout) {
         List<Map<Integer, Integer>> dirs = logDirs(layout, List.of());
         double[][] used = used(dirs);
-        ReplicaMapBuilder map = ReplicaMap.builder(
+        ReplicaMapBuilder map = new ReplicaMapBuilder(
                 IntStream.range(0, brokers).mapToObj(id -> broker(id, used[id])).toList());
         for (int i = 0; i < layout.size(); i++) {
             Partition partition = partitions.get(i);

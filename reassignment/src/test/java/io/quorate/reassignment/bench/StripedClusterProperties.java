@@ -7,6 +7,7 @@ import io.quorate.reassignment.bench.StripedCluster.Shape;
 import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.Random;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -109,7 +110,7 @@ class StripedClusterProperties {
     private static StripedScore first(StripedCluster cluster, boolean rates) {
         ReassignmentPlan plan = cluster.plan(cluster.replicas, goal(cluster), rates);
         assertThat(plan.problems()).isEmpty();
-        assertThat(plan.verify(plan.before()).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, plan.before()).findings()).isEmpty();
         return StripedScore.of(cluster, cluster.replicas, plan);
     }
 }

@@ -2,13 +2,13 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.reassignment.execute.PartitionModel.Rules;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import io.quorate.reassignment.throttle.DataRate;
-import io.quorate.reassignment.throttle.ThrottleGateway;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

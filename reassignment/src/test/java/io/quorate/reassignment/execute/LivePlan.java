@@ -9,9 +9,8 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
-import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -54,7 +53,7 @@ record LivePlan(String topic, List<List<Integer>> from, List<List<Integer>> to) 
             // Not every broker knows it yet.
             state = look(admin);
         }
-        ReplicaMapBuilder map = ReplicaMap.builder(List.of(1, 2, 3, 4).stream()
+        ReplicaMapBuilder map = new ReplicaMapBuilder(List.of(1, 2, 3, 4).stream()
                 .map(node -> PlacementBroker.available(node, null))
                 .toList());
         map.topic(topic, state.topic(topic).orElseThrow().id(), 1);

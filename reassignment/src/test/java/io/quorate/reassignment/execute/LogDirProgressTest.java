@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import static io.quorate.reassignment.throttle.ThrottleGateway.LOG_DIR_RATE;
+import static io.quorate.reassignment.internal.throttle.ThrottleGateway.LOG_DIR_RATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.reassignment.execute.PartitionModel.Rules;

@@ -8,8 +8,8 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ final class Plans {
     }
 
     static ReplicaMap map(ControllerModel cluster) {
-        ReplicaMapBuilder map = ReplicaMap.builder(cluster.brokers.stream()
+        ReplicaMapBuilder map = new ReplicaMapBuilder(cluster.brokers.stream()
                 .map(node -> cluster.online.contains(node)
                         ? PlacementBroker.available(node, cluster.racks.get(node))
                         : PlacementBroker.offline(node, cluster.racks.get(node)))

@@ -2,7 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.reassignment.internal.moves.Route;
-import io.quorate.reassignment.throttle.ThrottleGateway;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import io.quorate.time.Time;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

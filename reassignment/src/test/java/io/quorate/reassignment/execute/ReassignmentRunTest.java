@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
-import io.quorate.reassignment.journal.PlanId;
+import io.quorate.reassignment.internal.journal.PlanId;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
@@ -15,7 +16,6 @@ import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.throttle.DataRate;
-import io.quorate.reassignment.throttle.ThrottleGateway;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

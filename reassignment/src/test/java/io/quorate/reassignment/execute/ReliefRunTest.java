@@ -11,6 +11,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import java.time.Duration;
 import java.util.List;
@@ -80,7 +81,7 @@ class ReliefRunTest {
 
     private ReassignmentPlan relief() {
         cluster.logDirs.total = 1000 * MB;
-        ReplicaMap map = ReplicaMap.builder(List.of(broker(1, 400), broker(2, 1000)))
+        ReplicaMap map = new ReplicaMapBuilder(List.of(broker(1, 400), broker(2, 1000)))
                 .topic("orders", Objects.requireNonNull(cluster.topicIds.get("orders")), 1)
                 .partition(100 * MB, 1)
                 .build();

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.DataRate;
-import io.quorate.reassignment.throttle.ThrottleGateway;
 import io.quorate.reassignment.throttle.TimeWindow;
 import java.time.Instant;
 import java.time.LocalTime;

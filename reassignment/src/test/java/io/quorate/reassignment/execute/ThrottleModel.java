@@ -3,8 +3,8 @@ package io.quorate.reassignment.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.reassignment.throttle.ConfigChange;
-import io.quorate.reassignment.throttle.ThrottleGateway;
+import io.quorate.reassignment.internal.throttle.ConfigChange;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;

@@ -4,8 +4,8 @@ package io.quorate.reassignment.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import io.quorate.reassignment.progress.MoveState;
-import io.quorate.reassignment.throttle.ThrottleGateway;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

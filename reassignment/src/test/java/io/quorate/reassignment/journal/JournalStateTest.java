@@ -3,13 +3,14 @@ package io.quorate.reassignment.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class JournalStateTest {
-    private final JournalState state = new JournalState();
+    private final RecordedRun state = new RecordedRun();
 
     @Test
     void knowsNothingOfAPlanThatWasNotBegun() {

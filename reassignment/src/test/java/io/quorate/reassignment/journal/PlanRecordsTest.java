@@ -5,15 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.error.JournalInUseException;
+import io.quorate.reassignment.internal.journal.PlanId;
+import io.quorate.reassignment.internal.journal.PlanRecords;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
-import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -42,14 +44,14 @@ class PlanRecordsTest {
             assertThat(records).hasSize(5);
             assertThat(moves).isEqualTo(plan.moves());
             assertThat(moves.getFirst().from()).containsExactly(2, 1);
-            assertThat(JournalState.of(session).isWhole()).isTrue();
+            assertThat(RecordedRun.of(session).isWhole()).isTrue();
         }
     }
 
     @Test
     void tellsThatAPlanIsNotWholeWhereverItWasCutOff() {
         ReassignmentPlan plan = plan("cluster", ID, List.of(3, 1), 1200);
-        JournalState state = new JournalState();
+        RecordedRun state = new RecordedRun();
         try (JournalSession session = journal.open("cluster", "p")) {
             PlanRecords.write(session, plan, Records.AT, "");
             List<JournalRecord> records = Records.read(session);
@@ -95,7 +97,7 @@ class PlanRecordsTest {
 
     /** Topic "a" with so many partitions of [2, 1], and topic "b" with one. */
     private static ReassignmentPlan plan(String cluster, Uuid id, List<Integer> to, int partitions) {
-        ReplicaMapBuilder map = ReplicaMap.builder(List.of(
+        ReplicaMapBuilder map = new ReplicaMapBuilder(List.of(
                 PlacementBroker.available(1, null),
                 PlacementBroker.available(2, null),
                 PlacementBroker.available(3, null)));

@@ -4,6 +4,7 @@ package io.quorate.reassignment.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ReleasedFile;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class ReleasedCancellationTest {
 
         assertThat(journal.unfinished(CLUSTER)).containsExactly(PLAN_ID);
         try (var session = journal.open(CLUSTER, PLAN_ID)) {
-            JournalState state = JournalState.of(session);
+            RecordedRun state = RecordedRun.of(session);
             assertThat(state.isWhole()).isTrue();
             assertThat(state.phase()).contains("DURABILITY_CANCELLED");
             assertThat(state.throttlesOwed()).hasSize(6);

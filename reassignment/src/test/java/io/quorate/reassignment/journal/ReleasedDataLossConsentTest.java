@@ -10,10 +10,12 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
+import io.quorate.reassignment.internal.journal.PlanId;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.States;
-import io.quorate.reassignment.plan.StoredPlan;
 import io.quorate.reassignment.plan.Tickets;
+import io.quorate.reassignment.plan.internal.access.PlanAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,12 +61,12 @@ class ReleasedDataLossConsentTest {
                 .filter(line -> line.startsWith(CLUSTER))
                 .map(line -> line.substring(line.indexOf('\t') + 1))
                 .toList();
-        JournalState journal = new JournalState();
+        RecordedRun journal = new RecordedRun();
         FileJournal.read(Files.write(directory.resolve("lines"), lines), journal);
         ReassignmentPlan approved = Tickets.restore(text("ticket-move.json"), state);
 
-        ReassignmentPlan resumed =
-                StoredPlan.resume(journal.storedPlan().orElseThrow(), approved.moves(), Map.of("audit", AUDIT), state);
+        ReassignmentPlan resumed = PlanAccess.get()
+                .resume(journal.storedPlan().orElseThrow(), approved.moves(), Map.of("audit", AUDIT), state);
 
         assertThat(journal.isResumable()).isTrue();
         assertThat(resumed.request().dataLossAllowedOn()).containsExactly(2);

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ReleasedFile;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ class ReleasedJournalTest {
 
         assertThat(journal.unfinished(CLUSTER)).containsExactly(move);
         try (JournalSession session = journal.open(CLUSTER, move)) {
-            JournalState state = JournalState.of(session);
+            RecordedRun state = RecordedRun.of(session);
             assertThat(state.isWhole()).isTrue();
             assertThat(state.isSettled()).isFalse();
             assertThat(state.phase()).contains("MOVING");
@@ -72,7 +73,7 @@ class ReleasedJournalTest {
         assertThat(journal.unfinished(CLUSTER)).isEmpty();
         for (String plan : List.of(move, rollback)) {
             try (JournalSession session = journal.open(CLUSTER, plan)) {
-                JournalState state = JournalState.of(session);
+                RecordedRun state = RecordedRun.of(session);
                 assertThat(state.outcome()).contains(JournalRecord.Ended.Outcome.FINISHED);
                 assertThat(state.isSettled()).isTrue();
                 assertKept(session, "reassignment-journal-ended");
@@ -89,7 +90,7 @@ class ReleasedJournalTest {
                 .map(line -> line.substring(line.indexOf('\t') + 1))
                 .toList();
         Path file = Files.write(directory.resolve("lines"), lines);
-        JournalState state = new JournalState();
+        RecordedRun state = new RecordedRun();
 
         FileJournal.read(file, state);
 

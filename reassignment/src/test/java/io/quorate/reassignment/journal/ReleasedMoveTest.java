@@ -9,6 +9,8 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.reassignment.internal.journal.PlanId;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.run.RunRates;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.States;
@@ -79,7 +81,7 @@ class ReleasedMoveTest {
                 .limit(records)
                 .map(line -> line.substring(line.indexOf('\t') + 1))
                 .toList();
-        JournalState state = new JournalState();
+        RecordedRun state = new RecordedRun();
         FileJournal.read(Files.write(directory.resolve("lines"), lines), state);
         assertThat(state.isResumable()).isTrue();
         return RunRates.of(state).orElseThrow();

@@ -10,6 +10,7 @@ import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class ReassignmentJsonTest {
-    private final ReplicaMap cluster = ReplicaMap.builder(IntStream.of(1, 2, 3)
+    private final ReplicaMap cluster = new ReplicaMapBuilder(IntStream.of(1, 2, 3)
                     .mapToObj(node -> PlacementBroker.available(node, null))
                     .toList())
             .topic("audit", Uuid.ZERO_UUID, 1)

@@ -4,13 +4,14 @@ package io.quorate.reassignment.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ReleasedFile;
-import io.quorate.reassignment.journal.PlanId;
+import io.quorate.reassignment.internal.journal.PlanId;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,7 +65,7 @@ class ReleasedAssignmentTest {
     /** A journal is found by the id of its plan, which is worked out anew. */
     @Test
     void aPlanHasTheIdThatItHad() {
-        ReplicaMap map = ReplicaMap.builder(BROKERS)
+        ReplicaMap map = new ReplicaMapBuilder(BROKERS)
                 .topic("orders", new Uuid(1, 2), 1)
                 .partition(10, 1, 2)
                 .partition(10, 2, 1)

@@ -3,6 +3,8 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -134,7 +136,7 @@ class AllDisksProperties {
     /** Copies in a random order, and frees nothing. Unless the plan names a log dir, the one with the fewest replicas receives. */
     private static double fullestReceiver(ReassignmentPlan plan, Random random) {
         ReplicaMap map = plan.before();
-        assertThat(plan.verify(map).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, map).findings()).isEmpty();
         int[][] counts = new int[map.brokers().size()][4];
         long[][] used = new long[counts.length][4];
         for (int slot = 0; slot < map.slotCount(); slot++) {
@@ -173,7 +175,7 @@ class AllDisksProperties {
                 .mapToObj(disk -> new LogDirRoom(
                         "/" + disk % 4, OptionalLong.of(DISK - used[disk]), false, OptionalLong.of(DISK)))
                 .toList();
-        ReplicaMapBuilder map = ReplicaMap.builder(IntStream.range(0, brokers)
+        ReplicaMapBuilder map = new ReplicaMapBuilder(IntStream.range(0, brokers)
                         .mapToObj(id -> new PlacementBroker(
                                 id, null, PlacementBroker.Status.AVAILABLE, 1, dirs.subList(4 * id, 4 * id + 4)))
                         .toList())

@@ -3,6 +3,8 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
@@ -22,7 +24,7 @@ class BeyondSumsTest {
     private static final int RACKS = 3;
 
     private static ReplicaMap striped(int partitions) {
-        ReplicaMapBuilder builder = ReplicaMap.builder(IntStream.range(0, BROKERS)
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(IntStream.range(0, BROKERS)
                         .mapToObj(node -> PlacementBroker.available(node, "r" + node % RACKS))
                         .toList())
                 .topic("t", Uuid.ZERO_UUID, 0);
@@ -52,12 +54,12 @@ class BeyondSumsTest {
         assertThat(plan.bound().gap()).isZero();
         assertThat(plan.bound().moves()).isGreaterThan(map.loads().getFirst().replicas());
         assertThat(withinTheRangeOf(plan, map)).hasValue(plan.bound().moves());
-        assertThat(plan.verify(map).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, map).findings()).isEmpty();
     }
 
     @Test
     void aReplicationFactorOfEachKindTakesNoTimeThatDoublesWithEach() {
-        ReplicaMapBuilder builder = ReplicaMap.builder(IntStream.range(0, 30)
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(IntStream.range(0, 30)
                         .mapToObj(node -> PlacementBroker.available(node, "r" + node))
                         .toList())
                 .topic("t", Uuid.ZERO_UUID, 0);
@@ -77,7 +79,7 @@ class BeyondSumsTest {
         // 975 replicas on 30 brokers: some hold 33, the others 32.
         assertThat(Clusters.loads(plan)).hasSize(30).containsOnly(32, 33);
         assertThat(plan.bound().gap()).isZero();
-        assertThat(plan.verify(map).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, map).findings()).isEmpty();
     }
 
     private static OptionalLong withinTheRangeOf(ReassignmentPlan plan, ReplicaMap map) {
@@ -102,7 +104,7 @@ class BeyondSumsTest {
     @Test
     void aBrokerThatItsRackOverfillsDoesNotKeepOtherNewBrokersEmpty() {
         // Broker 4 is the only one of its rack that runs, so it takes a replica of every pair: far more than its share.
-        ReplicaMapBuilder builder = ReplicaMap.builder(IntStream.range(0, 7)
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(IntStream.range(0, 7)
                 .mapToObj(node -> node > 4
                         ? PlacementBroker.offline(node, "b")
                         : PlacementBroker.available(node, node == 4 ? "b" : "a"))
@@ -120,6 +122,6 @@ class BeyondSumsTest {
                         .build());
 
         assertThat(Clusters.loads(plan)).hasSize(5).allMatch(replicas -> replicas >= 60 / 7);
-        assertThat(plan.verify(map).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, map).findings()).isEmpty();
     }
 }

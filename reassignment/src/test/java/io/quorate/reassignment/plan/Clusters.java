@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +27,7 @@ final class Clusters {
     }
 
     static ReplicaMap of(String partitions, List<PlacementBroker> brokers) {
-        ReplicaMapBuilder builder = ReplicaMap.builder(brokers).topic("t", Uuid.ZERO_UUID, 0);
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(brokers).topic("t", Uuid.ZERO_UUID, 0);
         for (String replicas : partitions.split("/", -1)) {
             builder.partition(
                     1,

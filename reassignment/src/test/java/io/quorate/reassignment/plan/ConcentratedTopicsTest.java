@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -56,7 +57,7 @@ class ConcentratedTopicsTest {
     }
 
     private static ReplicaMap cluster(int partitions, int hosts, long size, int largeTopics) {
-        ReplicaMapBuilder map = ReplicaMap.builder(IntStream.range(0, 6)
+        ReplicaMapBuilder map = new ReplicaMapBuilder(IntStream.range(0, 6)
                 .mapToObj(id -> PlacementBroker.available(id, null))
                 .toList());
         map.topic("clicks", Uuid.ZERO_UUID, 2);

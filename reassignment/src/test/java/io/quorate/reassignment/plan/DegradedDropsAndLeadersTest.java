@@ -4,6 +4,8 @@ package io.quorate.reassignment.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,7 @@ class DegradedDropsAndLeadersTest {
     @ParameterizedTest
     @EnumSource(names = "TRAFFIC_ONLY", mode = EnumSource.Mode.EXCLUDE)
     void aLaggingFollowerDoesNotReturnForTheSakeOfRacks(PlacementStrategy strategy) {
-        ReplicaMap cluster = ReplicaMap.builder(List.of(
+        ReplicaMap cluster = new ReplicaMapBuilder(List.of(
                         PlacementBroker.available(1, "a"),
                         PlacementBroker.available(2, "a"),
                         PlacementBroker.available(3, "b")))
@@ -40,7 +42,7 @@ class DegradedDropsAndLeadersTest {
     @EnumSource(names = "TRAFFIC_ONLY", mode = EnumSource.Mode.EXCLUDE)
     void aRackWhoseOnlyBrokerLagsForcesNoMove(PlacementStrategy strategy) {
         for (var status : List.of(PlacementBroker.Status.AVAILABLE, PlacementBroker.Status.NOT_RECEIVING)) {
-            ReplicaMap cluster = ReplicaMap.builder(List.of(
+            ReplicaMap cluster = new ReplicaMapBuilder(List.of(
                             PlacementBroker.available(1, "b"),
                             PlacementBroker.available(2, "a"),
                             new PlacementBroker(3, "b", status, 1, List.of())))
@@ -54,7 +56,7 @@ class DegradedDropsAndLeadersTest {
             assertThat(plan.problems()).isEmpty();
             assertThat(plan.after().replicas(0)).containsExactly(1, 3);
             assertThat(plan.describe()).contains("two replicas in one rack");
-            assertThat(plan.verify(cluster).findings()).isEmpty();
+            assertThat(PlanVerifier.verify(plan, cluster).findings()).isEmpty();
         }
     }
 
@@ -78,7 +80,7 @@ class DegradedDropsAndLeadersTest {
         for (ReplicaMap cluster : List.of(lastInIsr, emptyIsr)) {
             ReassignmentPlan plan = plan(cluster, lowerTo(1).strategy(strategy));
             assertThat(plan.after().replicas(0)).containsExactly(3);
-            assertThat(plan.verify(cluster).findings()).isEmpty();
+            assertThat(PlanVerifier.verify(plan, cluster).findings()).isEmpty();
             assertThat(plan.describe()).contains("No replica of orders-0 is online and in sync");
             assertThat(plan(cluster, lowerTo(2).strategy(strategy).movement(MovementPolicy.FULL_BALANCE))
                             .after()
@@ -172,7 +174,7 @@ class DegradedDropsAndLeadersTest {
 
     /** One partition on brokers 1 to 4, of which some are offline. */
     private static ReplicaMapBuilder orders(int... offline) {
-        return ReplicaMap.builder(IntStream.rangeClosed(1, 4)
+        return new ReplicaMapBuilder(IntStream.rangeClosed(1, 4)
                         .mapToObj(id -> Arrays.stream(offline).anyMatch(node -> node == id)
                                 ? PlacementBroker.offline(id, null)
                                 : PlacementBroker.available(id, null))

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +32,7 @@ class DiskLimitsTest {
 
         assertThat(plan.moves()).hasSize(1);
         assertThat(plan.warnings()).extracting(PlanWarning::kind).contains(PlanWarning.Kind.BALANCE);
-        assertThat(plan.verify(map).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, map).findings()).isEmpty();
     }
 
     @ParameterizedTest
@@ -46,7 +48,7 @@ class DiskLimitsTest {
 
     @Test
     void evenCountsAreNoReasonToRedirectAForcedMoveToANearlyFullDisk() {
-        ReplicaMap map = ReplicaMap.builder(List.of(broker(0, 900), broker(1, 900), broker(2, 200)))
+        ReplicaMap map = new ReplicaMapBuilder(List.of(broker(0, 900), broker(1, 900), broker(2, 200)))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(90 * GB, 0)
                 .partition(GB, 1)
@@ -65,7 +67,7 @@ class DiskLimitsTest {
 
     @Test
     void aReplicaInAFailedLogDirDoesNotRelieveTheHealthyOne() {
-        ReplicaMap map = ReplicaMap.builder(List.of(broker(0, 170), broker(1, 700), broker(2, 900)))
+        ReplicaMap map = new ReplicaMapBuilder(List.of(broker(0, 170), broker(1, 700), broker(2, 900)))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(30 * GB, 0, 1)
                 .failedLogDir(0)
@@ -104,7 +106,7 @@ class DiskLimitsTest {
 
     private static ReplicaMap fourReplicasBesideADiskAt80Percent() {
         ReplicaMapBuilder map =
-                ReplicaMap.builder(List.of(broker(0, 800), broker(1, 200))).topic("t", Uuid.ZERO_UUID, 1);
+                new ReplicaMapBuilder(List.of(broker(0, 800), broker(1, 200))).topic("t", Uuid.ZERO_UUID, 1);
         for (int partition = 0; partition < 4; partition++) {
             map.partition(40 * GB, 0);
         }

@@ -3,6 +3,8 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -226,7 +228,7 @@ class DisksAndLayoutsTest {
     }
 
     private static ReplicaMapBuilder brokers(int count, IntFunction<PlacementBroker> broker) {
-        return ReplicaMap.builder(IntStream.range(0, count).mapToObj(broker).toList());
+        return new ReplicaMapBuilder(IntStream.range(0, count).mapToObj(broker).toList());
     }
 
     private static ReplicaMap topics(ReplicaMapBuilder map, int topics, int partitions, int brokers, long size) {
@@ -254,7 +256,7 @@ class DisksAndLayoutsTest {
     private static ReassignmentPlan plan(ReassignmentRequest.Builder request, ReplicaMap cluster) {
         ReassignmentPlan plan = ReassignmentPlanner.plan("c", cluster, request.build());
         assertThat(plan.problems()).isEmpty();
-        assertThat(plan.verify(cluster).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, cluster).findings()).isEmpty();
         return plan;
     }
 

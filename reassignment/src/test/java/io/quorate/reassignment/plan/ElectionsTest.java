@@ -4,6 +4,7 @@ package io.quorate.reassignment.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import io.quorate.reassignment.report.ReassignmentReport;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ class ElectionsTest {
         assertThat(plan.isEmpty()).isFalse();
         assertThat(plan.whyEmpty()).isEmpty();
         assertThat(plan.moves()).isEmpty();
-        assertThat(plan.verify(plan.before()).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, plan.before()).findings()).isEmpty();
         assertThat(plan.describe())
                 .isEqualTo("The run elects the preferred leader of 1 partition.\n  orders-1: broker 2");
         ReassignmentReport report = ReassignmentReport.of(plan);

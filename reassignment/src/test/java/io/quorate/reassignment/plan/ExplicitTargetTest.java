@@ -3,6 +3,8 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -94,7 +96,7 @@ class ExplicitTargetTest {
     @Test
     void aReplicaIsInTheOnlyLogDirOfItsBroker() {
         List<LogDirRoom> dirs = List.of(new LogDirRoom("/a", OptionalLong.of(GIB), false, OptionalLong.empty()));
-        ReplicaMap cluster = ReplicaMap.builder(
+        ReplicaMap cluster = new ReplicaMapBuilder(
                         List.of(new PlacementBroker(0, null, PlacementBroker.Status.AVAILABLE, 1, dirs)))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(GIB, 0)
@@ -115,7 +117,8 @@ class ExplicitTargetTest {
         var goal = ReassignmentGoal.explicitTarget(TargetReplicas.of("t", 0, List.of(0, 3)));
         ReplicaMap other = Plans.map(4, 2, new int[][] {{2, 1}, {3, 1}});
 
-        assertThat(Plans.of(goal, TWO_RACKS, other, 0).verify(TWO_RACKS).findings())
+        assertThat(PlanVerifier.verify(Plans.of(goal, TWO_RACKS, other, 0), TWO_RACKS)
+                        .findings())
                 .contains(
                         "t-0 does not follow the target: expected replicas [0, 3], found [2, 1]",
                         "t-1 does not follow the target: expected replicas [1, 3], found [3, 1]");
@@ -137,7 +140,7 @@ class ExplicitTargetTest {
                         List.of(),
                         Optional.empty()));
 
-        assertThat(forged.verify(cluster).findings())
+        assertThat(PlanVerifier.verify(forged, cluster).findings())
                 .satisfiesExactly(
                         finding -> assertThat(finding).endsWith("is cordoned."),
                         finding -> assertThat(finding).endsWith("has no such move."),
@@ -150,7 +153,7 @@ class ExplicitTargetTest {
         List<LogDirRoom> dirs = List.of(
                 new LogDirRoom("/a", OptionalLong.of(800 * GIB), false, total),
                 new LogDirRoom("/b", OptionalLong.of(freeGib * GIB), cordoned, total));
-        return ReplicaMap.builder(List.of(
+        return new ReplicaMapBuilder(List.of(
                         new PlacementBroker(0, null, PlacementBroker.Status.AVAILABLE, 1, dirs),
                         PlacementBroker.available(1, null)))
                 .topic("t", Uuid.ZERO_UUID, 1)
@@ -173,7 +176,7 @@ class ExplicitTargetTest {
     /** Plans, and requires that {@code verify} accepts the plan, even if it is refused. */
     private static ReassignmentPlan plan(ReplicaMap cluster, ReassignmentRequest.Builder request) {
         ReassignmentPlan plan = ReassignmentPlanner.plan("", cluster, request.build());
-        assertThat(plan.verify(cluster).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, cluster).findings()).isEmpty();
         return plan;
     }
 

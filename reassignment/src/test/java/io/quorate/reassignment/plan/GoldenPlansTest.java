@@ -5,6 +5,7 @@ import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.problem.Finding;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import io.quorate.reassignment.report.ReassignmentReport;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class GoldenPlansTest {
     private static final long GIB = 1L << 30;
 
-    private final ReplicaMap cluster = ReplicaMap.builder(IntStream.rangeClosed(1, 4)
+    private final ReplicaMap cluster = new ReplicaMapBuilder(IntStream.rangeClosed(1, 4)
                     .mapToObj(id -> PlacementBroker.available(id, null))
                     .toList())
             .topic("audit", Uuid.ZERO_UUID, 1)

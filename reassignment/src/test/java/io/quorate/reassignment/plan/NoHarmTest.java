@@ -3,6 +3,8 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -151,7 +153,8 @@ class NoHarmTest {
     }
 
     private static ReplicaMapBuilder topic(int brokers, IntFunction<PlacementBroker> broker) {
-        return ReplicaMap.builder(IntStream.range(0, brokers).mapToObj(broker).toList())
+        return new ReplicaMapBuilder(
+                        IntStream.range(0, brokers).mapToObj(broker).toList())
                 .topic("t", Uuid.ZERO_UUID, 1);
     }
 
@@ -169,7 +172,7 @@ class NoHarmTest {
     private static ReassignmentPlan plan(ReassignmentRequest.Builder request, ReplicaMap cluster) {
         ReassignmentPlan plan = ReassignmentPlanner.plan("c", cluster, request.build());
         assertThat(plan.problems()).isEmpty();
-        assertThat(plan.verify(cluster).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, cluster).findings()).isEmpty();
         return plan;
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -112,7 +113,7 @@ class OptimalityProperties {
     void balancesWithTheFewestMovesThatThereAre(@ForAll long seed) {
         Case given = Case.random(seed, MovementPolicy.FULL_BALANCE);
         ReassignmentPlan plan = ReassignmentPlanner.plan("", given.map(), given.request());
-        assertThat(plan.verify(given.map()).findings())
+        assertThat(PlanVerifier.verify(plan, given.map()).findings())
                 .as("%s %s", given.request(), describe(given.map()))
                 .isEmpty();
         if (!plan.problems().isEmpty() || !given.isPlain()) {
@@ -134,7 +135,7 @@ class OptimalityProperties {
     void movesWhatIsForcedAndNothingElse(@ForAll long seed) {
         Case given = Case.random(seed, MovementPolicy.FORCED_ONLY);
         ReassignmentPlan plan = ReassignmentPlanner.plan("", given.map(), given.request());
-        assertThat(plan.verify(given.map()).findings())
+        assertThat(PlanVerifier.verify(plan, given.map()).findings())
                 .as("%s %s", given.request(), describe(given.map()))
                 .isEmpty();
         if (!plan.problems().isEmpty()) {

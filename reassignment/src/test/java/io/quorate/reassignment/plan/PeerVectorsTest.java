@@ -15,6 +15,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
 import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
 import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
 import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +34,7 @@ class PeerVectorsTest {
     @AfterEach
     void holds() {
         assertThat(last.problems()).isEmpty();
-        assertThat(last.verify(last.before()).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(last, last.before()).findings()).isEmpty();
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
 import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
 import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
 import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -75,7 +76,7 @@ class PlacementRulesTest {
                 PlacementBroker.available(2, "a"),
                 PlacementBroker.available(3, "b"),
                 PlacementBroker.offline(4, "c"));
-        ReplicaMap map = ReplicaMap.builder(brokers)
+        ReplicaMap map = new ReplicaMapBuilder(brokers)
                 .topic("t", Uuid.ZERO_UUID, 0)
                 .partition(1, 1, 2, 3, 4)
                 .partition(1, 1, 2, 3)
@@ -93,7 +94,7 @@ class PlacementRulesTest {
 
     @Test
     void aFactorBelowMinIsrIsRefusedAndOneThatEqualsItIsWarnedOf() {
-        ReplicaMap map = ReplicaMap.builder(brokers(3))
+        ReplicaMap map = new ReplicaMapBuilder(brokers(3))
                 .topic("t", Uuid.ZERO_UUID, 2)
                 .partition(1, 0, 1, 2)
                 .build();
@@ -129,7 +130,7 @@ class PlacementRulesTest {
 
     @Test
     void whatIsOutOfScopeOrPinnedStaysAndIsLoad() {
-        ReplicaMap map = ReplicaMap.builder(brokers(2))
+        ReplicaMap map = new ReplicaMapBuilder(brokers(2))
                 .topic("fixed", Uuid.ZERO_UUID, 0)
                 .partition(1, 0)
                 .partition(1, 0)
@@ -194,7 +195,7 @@ class PlacementRulesTest {
 
     @Test
     void smallPartitionsMoveFirst() {
-        ReplicaMap map = ReplicaMap.builder(brokers(2))
+        ReplicaMap map = new ReplicaMapBuilder(brokers(2))
                 .topic("t", Uuid.ZERO_UUID, 0)
                 .partition(900, 0)
                 .partition(5, 0)
@@ -251,7 +252,7 @@ class PlacementRulesTest {
                 withRoom(1, 4 * GIGABYTE),
                 withRoom(2, GIGABYTE),
                 PlacementBroker.available(3, null));
-        ReplicaMap map = ReplicaMap.builder(brokers)
+        ReplicaMap map = new ReplicaMapBuilder(brokers)
                 .topic("t", Uuid.ZERO_UUID, 0)
                 .partition(GIGABYTE, 0)
                 .partition(GIGABYTE, 0)
@@ -337,7 +338,7 @@ class PlacementRulesTest {
 
     @Test
     void aSingleReplicaThatMovesAndSizesThatAreNotKnownAreWarnedOf() {
-        ReplicaMap map = ReplicaMap.builder(brokers(2))
+        ReplicaMap map = new ReplicaMapBuilder(brokers(2))
                 .topic("t", Uuid.ZERO_UUID, 0)
                 .partition(ReplicaMap.UNKNOWN_SIZE, 0)
                 .partition(ReplicaMap.UNKNOWN_SIZE, 0)
@@ -376,7 +377,7 @@ class PlacementRulesTest {
 
     @Test
     void saysHowManySizesAreNotKnownWhereBytesAreMadeEven() {
-        ReplicaMapBuilder builder = ReplicaMap.builder(
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(
                         List.of(PlacementBroker.available(0, null), PlacementBroker.available(1, null)))
                 .topic("t", Uuid.ZERO_UUID, 0);
         for (int partition = 0; partition < 10; partition++) {

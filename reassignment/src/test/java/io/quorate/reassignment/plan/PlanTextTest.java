@@ -3,6 +3,8 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,8 +23,9 @@ class PlanTextTest {
                         "The plan changes 1 of 3 partitions. 1 replica to copy, 1 B; the lower bound for this balance is"
                                 + " 1 replica and 1 B.\n  t-")
                 .contains("[0] -> [2] (new broker)");
-        assertThat(plan.verify(map).describe()).isEqualTo("The plan is valid.");
-        assertThat(plan.verify(plan.after()).describe()).startsWith("The plan failed verification:\n- t-");
+        assertThat(PlanVerifier.verify(plan, map).describe()).isEqualTo("The plan is valid.");
+        assertThat(PlanVerifier.verify(plan, plan.after()).describe())
+                .startsWith("The plan failed verification:\n- t-");
     }
 
     @Test
@@ -66,7 +69,7 @@ class PlanTextTest {
 
     @Test
     void suggestsAThrottleThatOutrunsTheProducers() {
-        ReplicaMap map = ReplicaMap.builder(IntStream.range(0, 30)
+        ReplicaMap map = new ReplicaMapBuilder(IntStream.range(0, 30)
                         .mapToObj(id -> PlacementBroker.available(id, null))
                         .toList())
                 .topic("t", Uuid.ZERO_UUID, 1)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -57,7 +58,7 @@ public final class PlannerAtScale {
                 known.add(PlacementBroker.available(id, rack));
             }
         });
-        ReplicaMapBuilder builder = ReplicaMap.builder(known);
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(known);
         String text = Files.readString(dir.resolve(file));
         String topic = "";
         long[] topicSizes = new long[0];

@@ -3,7 +3,10 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.placement.GoalRules;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -29,7 +32,7 @@ class PlannerProperties {
 
         ReassignmentPlan plan = Clusters.plan(cluster.map, request);
 
-        assertThat(plan.verify(cluster.map).findings())
+        assertThat(PlanVerifier.verify(plan, cluster.map).findings())
                 .as("%s %s", request, OptimalityProperties.describe(cluster.map))
                 .isEmpty();
         assertThat(plan.bound().gap()).isNotNegative();
@@ -51,7 +54,7 @@ class PlannerProperties {
                 // Leaders stay while the factor changes, and not the second time, when it does not.
                 && !(request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor)
                 // Whoever gave more than was needed can take the second time.
-                && !request.goal().relieves()
+                && !GoalRules.relieves(request.goal())
                 // A broker that lost all it had to a rack that needed it is a new one the second time.
                 && !(request.movement() == MovementPolicy.NEW_BROKERS_ONLY && emptied(cluster.map, first, request))
                 && request.limits().replicasPerTopicAndBroker().isEmpty()) {
@@ -212,7 +215,7 @@ class PlannerProperties {
     @SuppressWarnings("DistinctVarargsChecker") // two draws, so that low numbers are likelier
     private static double bytesAboveTheBound(Random random) {
         int brokers = 50 + random.nextInt(30);
-        ReplicaMapBuilder builder = ReplicaMap.builder(IntStream.range(0, brokers)
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(IntStream.range(0, brokers)
                 .mapToObj(node -> PlacementBroker.available(node, "r" + node % 5))
                 .toList());
         builder.topic("t", Uuid.ZERO_UUID, 0);
@@ -299,7 +302,7 @@ class PlannerProperties {
 
     /** The same cluster with other brokers. */
     private static ReplicaMap renamed(ReplicaMap map, List<PlacementBroker> brokers) {
-        ReplicaMapBuilder builder = ReplicaMap.builder(brokers);
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(brokers);
         for (ReplicaMap.Topic topic : map.topics()) {
             builder.topic(topic.name(), topic.id(), topic.minInSyncReplicas());
             for (int i = 0; i < topic.partitionCount(); i++) {
@@ -312,7 +315,7 @@ class PlannerProperties {
 
     /** The same cluster with other node ids, and its partitions in another order. */
     private static ReplicaMap renamed(ReplicaMap map, List<Integer> names, Random random) {
-        ReplicaMapBuilder builder = ReplicaMap.builder(map.brokers().stream()
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(map.brokers().stream()
                 .map(broker -> new PlacementBroker(
                         names.get(broker.id()), broker.rack(), broker.status(), broker.capacity(), broker.logDirs()))
                 .toList());

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.reassignment.plan.MovementBound.Proof;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -77,7 +78,7 @@ public final class Plans {
         for (int id = 0; id < brokers; id++) {
             all.add(PlacementBroker.available(id, racks == 0 ? null : "r" + id % racks));
         }
-        ReplicaMapBuilder map = ReplicaMap.builder(all).topic("t", Uuid.ZERO_UUID, 1);
+        ReplicaMapBuilder map = new ReplicaMapBuilder(all).topic("t", Uuid.ZERO_UUID, 1);
         for (int[] nodes : replicas) {
             map.partition(1L << 30, nodes);
         }

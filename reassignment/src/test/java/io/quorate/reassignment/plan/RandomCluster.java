@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -25,7 +26,7 @@ final class RandomCluster {
             String name = racks == 1 && random.nextBoolean() ? null : "r" + rack;
             brokers.add(offline ? PlacementBroker.offline(node, name) : PlacementBroker.available(node, name));
         }
-        ReplicaMapBuilder builder = ReplicaMap.builder(brokers);
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(brokers);
         int hosts = 1 + random.nextInt(count);
         int left = 1 + random.nextInt(mostPartitions);
         for (int topic = 0; left > 0; topic++) {

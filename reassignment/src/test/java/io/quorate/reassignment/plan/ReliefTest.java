@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
 import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
 import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,7 +36,7 @@ class ReliefTest {
 
     @Test
     void takesFromTheFullestBrokerTheFewestBytesThatAreEnough() {
-        ReplicaMap map = ReplicaMap.builder(IntStream.range(0, 3)
+        ReplicaMap map = new ReplicaMapBuilder(IntStream.range(0, 3)
                         .mapToObj(id -> PlacementBroker.available(id, null))
                         .toList())
                 .topic("t", Uuid.ZERO_UUID, 1)
@@ -55,14 +57,14 @@ class ReliefTest {
         assertThat(plan.bound().bytes()).isEqualTo(37);
         assertThat(plan.bound().bytesLowerBound()).isEqualTo(35);
         assertThat(plan.bound().cut()).containsExactly(0);
-        assertThat(plan.verify(map).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, map).findings()).isEmpty();
         assertThat(Clusters.plan(map, new RelieveBrokers(2)).whyEmpty())
                 .contains("No broker and no disk is above the limit.");
     }
 
     @Test
     void takesFromTheFullestDiskWhatIsInItAndLeavesTheOtherOfTheSameBroker() {
-        ReplicaMap map = ReplicaMap.builder(List.of(broker(0, 100, 900), broker(1, 900, 900), broker(2, 150, 900)))
+        ReplicaMap map = new ReplicaMapBuilder(List.of(broker(0, 100, 900), broker(1, 900, 900), broker(2, 150, 900)))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(300, 0)
                 .logDir(0, 0)
@@ -77,7 +79,7 @@ class ReliefTest {
         // 900 of 1000 are used, 850 may be. Broker 2 has a log dir without room, and brokers choose the log dir.
         assertThat(plan.moves()).containsExactly(new PartitionMove(map.name(1), List.of(0), List.of(1)));
         assertThat(plan.bound().bytesLowerBound()).isEqualTo(120);
-        assertThat(plan.verify(map).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, map).findings()).isEmpty();
     }
 
     @Test
@@ -102,7 +104,7 @@ class ReliefTest {
 
     @Test
     void evensOutTheLogDirsOfABrokerWithoutTheNetwork() {
-        ReplicaMap map = ReplicaMap.builder(List.of(broker(0, 300, 1000), broker(1, 900)))
+        ReplicaMap map = new ReplicaMapBuilder(List.of(broker(0, 300, 1000), broker(1, 900)))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(100, 0)
                 .logDir(0, 0)
@@ -122,7 +124,7 @@ class ReliefTest {
                 .extracting(MovementBound::moves, MovementBound::bytes)
                 .containsExactly(2L, 200L);
         assertThat(plan.bound().movesLowerBound()).isEqualTo(2);
-        assertThat(plan.verify(map).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, map).findings()).isEmpty();
         assertThat(Clusters.plan(map, new EvenLogDirs(Set.of(1))).whyEmpty()).isPresent();
         assertThat(Clusters.plan(map, new EvenLogDirs(Set.of(9))).problems()).hasSize(1);
     }
@@ -140,7 +142,7 @@ class ReliefTest {
     }
 
     private static ReassignmentPlan evenWithFreeBytes(long... usable) {
-        ReplicaMapBuilder map = ReplicaMap.builder(List.of(broker(0, usable))).topic("t", Uuid.ZERO_UUID, 1);
+        ReplicaMapBuilder map = new ReplicaMapBuilder(List.of(broker(0, usable))).topic("t", Uuid.ZERO_UUID, 1);
         for (int partition = 0; partition < 75; partition++) {
             map.partition(10, 0).logDir(0, partition < 49 ? 0 : 1);
         }
@@ -182,8 +184,8 @@ class ReliefTest {
     private static ReassignmentPlan evenTwoBrokers(int dirs, long[] sizes, int[] places) {
         long[] usable = new long[dirs];
         Arrays.fill(usable, 1L << 30);
-        ReplicaMapBuilder builder = ReplicaMap.builder(List.of(broker(0, usable), broker(1, usable)))
-                .topic("t", Uuid.ZERO_UUID, 1);
+        ReplicaMapBuilder builder =
+                new ReplicaMapBuilder(List.of(broker(0, usable), broker(1, usable))).topic("t", Uuid.ZERO_UUID, 1);
         for (int partition = 0; partition < sizes.length; partition++) {
             builder.partition(sizes[partition], partition % 2).logDir(0, places[partition]);
         }
@@ -192,7 +194,7 @@ class ReliefTest {
 
     @Test
     void trafficGivesRelieveBrokersNoNewWork() {
-        ReplicaMap map = ReplicaMap.builder(List.of(broker(0, 1000), broker(1, 1000)))
+        ReplicaMap map = new ReplicaMapBuilder(List.of(broker(0, 1000), broker(1, 1000)))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(570, 0)
                 .partition(33, 0)
@@ -212,7 +214,7 @@ class ReliefTest {
 
     @Test
     void aBrokerThatGaveALargeReplicaTakesWhatFitsNowhereElse() {
-        ReplicaMap map = ReplicaMap.builder(IntStream.range(0, 3)
+        ReplicaMap map = new ReplicaMapBuilder(IntStream.range(0, 3)
                         .mapToObj(id -> PlacementBroker.available(id, null))
                         .toList())
                 .topic("t", Uuid.ZERO_UUID, 1)
@@ -227,12 +229,12 @@ class ReliefTest {
 
         assertThat(plan.after().loads()).extracting(BrokerLoad::bytes).containsExactly(100L, 95L, 105L);
         assertThat(plan.describe()).doesNotContain("stays above");
-        assertThat(plan.verify(map).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, map).findings()).isEmpty();
     }
 
     @Test
     void aReliefThatIsNotWorthItsMovesStillChecksRacks() {
-        ReplicaMap map = ReplicaMap.builder(List.of(
+        ReplicaMap map = new ReplicaMapBuilder(List.of(
                         PlacementBroker.available(0, "a"),
                         PlacementBroker.available(1, "a"),
                         PlacementBroker.available(2, "b")))
@@ -256,8 +258,7 @@ class ReliefTest {
     }
 
     private static ReassignmentPlan evenLogDirs(List<Integer> inFirst, int inSecond) {
-        ReplicaMapBuilder builder =
-                ReplicaMap.builder(List.of(broker(0, 500, 500))).topic("t", Uuid.ZERO_UUID, 1);
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(List.of(broker(0, 500, 500))).topic("t", Uuid.ZERO_UUID, 1);
         inFirst.forEach(size -> builder.partition(size, 0).logDir(0, 0));
         return Clusters.plan(builder.partition(inSecond, 0).logDir(0, 1).build(), new EvenLogDirs(Set.of()));
     }
@@ -276,7 +277,7 @@ class ReliefTest {
 
         ReassignmentPlan plan = Clusters.plan(cluster.map, new RelieveBrokers(most));
 
-        assertThat(plan.verify(cluster.map).findings())
+        assertThat(PlanVerifier.verify(plan, cluster.map).findings())
                 .as(OptimalityProperties.describe(cluster.map))
                 .isEmpty();
         assertThat(plan.bound().bytes()).isGreaterThanOrEqualTo(plan.bound().bytesLowerBound());
@@ -305,7 +306,7 @@ class ReliefTest {
             long[] usable = random.longs(1 + random.nextInt(4), 100, 100_000).toArray();
             brokers.add(broker(id, usable));
         }
-        ReplicaMapBuilder builder = ReplicaMap.builder(brokers).topic("t", Uuid.ZERO_UUID, 1);
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(brokers).topic("t", Uuid.ZERO_UUID, 1);
         for (int partition = 0; partition < 60; partition++) {
             int one = random.nextInt(4);
             builder.partition(1 + random.nextInt(500), one, (one + 1) % 4);
@@ -317,7 +318,7 @@ class ReliefTest {
 
         ReassignmentPlan plan = Clusters.plan(map, new EvenLogDirs(Set.of()));
 
-        assertThat(plan.verify(map).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, map).findings()).isEmpty();
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.bound().bytes()).isGreaterThanOrEqualTo(plan.bound().bytesLowerBound());
     }

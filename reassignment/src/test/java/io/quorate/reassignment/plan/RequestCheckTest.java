@@ -13,6 +13,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
 import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
 import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
 import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Requests that cannot be planned, and targets that are named: all that is wrong is said at once. */
 class RequestCheckTest {
-    private static final ReplicaMap MAP = ReplicaMap.builder(List.of(
+    private static final ReplicaMap MAP = new ReplicaMapBuilder(List.of(
                     PlacementBroker.available(0, "a"),
                     PlacementBroker.available(1, "a"),
                     PlacementBroker.offline(2, "b"),
@@ -181,7 +182,8 @@ class RequestCheckTest {
         assertThat(why(even, new ChangeReplicationFactor(2, Map.of()))).contains("replication factor");
         assertThat(why(even, target(TargetReplicas.of("t", 0, List.of(0, 1))))).contains("in the target");
         assertThat(why(Clusters.of("0,1 / 1,0", 0, 1), new Rebalance())).contains("share");
-        assertThat(why(ReplicaMap.builder(List.of()).build(), new Rebalance())).contains("no partitions");
+        assertThat(why(new ReplicaMapBuilder(List.of()).build(), new Rebalance()))
+                .contains("no partitions");
         assertThat(Clusters.plan(
                                 even,
                                 ReassignmentRequest.builder(new Rebalance())

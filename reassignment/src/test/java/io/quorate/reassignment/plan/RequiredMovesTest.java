@@ -4,6 +4,8 @@ package io.quorate.reassignment.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -89,7 +91,7 @@ class RequiredMovesTest {
 
         assertThat(restored.request().racks()).isEqualTo(RackRule.BEST_EFFORT);
         assertThat(restored.moves()).hasSize(2);
-        assertThat(restored.verify(restored.before()).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(restored, restored.before()).findings()).isEmpty();
     }
 
     @Test
@@ -106,7 +108,7 @@ class RequiredMovesTest {
     }
 
     private static ReplicaMapBuilder lateRacks() {
-        ReplicaMapBuilder map = ReplicaMap.builder(IntStream.range(0, 10)
+        ReplicaMapBuilder map = new ReplicaMapBuilder(IntStream.range(0, 10)
                         .mapToObj(id -> PlacementBroker.available(id, "r" + id / 3 % 3))
                         .toList())
                 .topic("t", Uuid.ZERO_UUID, 2);
@@ -117,7 +119,7 @@ class RequiredMovesTest {
     private static ReassignmentPlan plan(ReplicaMapBuilder map, ReassignmentRequest.Builder request) {
         ReassignmentPlan plan = Clusters.plan(map.build(), request.build());
         assertThat(plan.problems()).isEmpty();
-        assertThat(plan.verify(plan.before()).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, plan.before()).findings()).isEmpty();
         return plan;
     }
 }

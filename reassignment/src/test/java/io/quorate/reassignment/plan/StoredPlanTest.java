@@ -13,7 +13,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
-import io.quorate.reassignment.journal.PlanId;
+import io.quorate.reassignment.internal.journal.PlanId;
 import io.quorate.result.PlanChangedException;
 import java.io.IOException;
 import java.nio.file.Files;

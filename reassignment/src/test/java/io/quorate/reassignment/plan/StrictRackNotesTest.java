@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -15,7 +16,7 @@ class StrictRackNotesTest {
     private static final List<PlacementBroker> BROKERS = List.of(
             PlacementBroker.available(0, "a"), PlacementBroker.available(1, "a"), PlacementBroker.available(2, "b"));
 
-    private static final ReplicaMap CROWDED = ReplicaMap.builder(BROKERS)
+    private static final ReplicaMap CROWDED = new ReplicaMapBuilder(BROKERS)
             .topic("t", Uuid.ZERO_UUID, 1)
             .partition(100, 0, 1, 2)
             .build();
@@ -56,7 +57,7 @@ class StrictRackNotesTest {
 
     @Test
     void aReliefThatWouldMoveAReplicaIntoACrowdedRackIsRefused() {
-        ReplicaMap map = ReplicaMap.builder(
+        ReplicaMap map = new ReplicaMapBuilder(
                         List.of(BROKERS.get(0), BROKERS.get(1), BROKERS.get(2), PlacementBroker.available(3, "a")))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(100, 0, 1, 2)

@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -20,8 +21,7 @@ class SurprisesTest {
 
     @Test
     void aNearlyFullDiskReceivesOnlyWhatFitsNowhereElse() {
-        ReplicaMapBuilder builder =
-                ReplicaMap.builder(disks(800, 800, 800, 100)).topic("t", Uuid.ZERO_UUID, 1);
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(disks(800, 800, 800, 100)).topic("t", Uuid.ZERO_UUID, 1);
         IntStream.range(0, 30).forEach(partition -> builder.partition(20 * GIB, partition % 3));
         ReplicaMap map = builder.build();
 
@@ -30,7 +30,7 @@ class SurprisesTest {
                 .containsExactly(15, 15, 0, 0);
         assertThat(Clusters.plan(map, ReassignmentGoal.addBrokers(3)).describe())
                 .contains("Nothing to do", "free disk space");
-        ReplicaMap one = ReplicaMap.builder(disks(800, 100))
+        ReplicaMap one = new ReplicaMapBuilder(disks(800, 100))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(20 * GIB, 0)
                 .build();
@@ -40,7 +40,7 @@ class SurprisesTest {
 
     @Test
     void aLargePartitionThatStaysBlocksNoOtherMove() {
-        ReplicaMap map = ReplicaMap.builder(disks(400, 690, 500))
+        ReplicaMap map = new ReplicaMapBuilder(disks(400, 690, 500))
                 .topic("large", Uuid.ZERO_UUID, 1)
                 .partition(600 * GIB, 0)
                 .topic("small", Uuid.ZERO_UUID, 1)
@@ -59,7 +59,7 @@ class SurprisesTest {
     @ParameterizedTest
     @CsvSource({"1000, true", "720, true", "719, false"})
     void aLargePartitionReservesAtMostATenthOfTheDiskOfAReplacement(long free, boolean fits) {
-        ReplicaMapBuilder map = ReplicaMap.builder(disks(380, 380, free)).topic("t", Uuid.ZERO_UUID, 1);
+        ReplicaMapBuilder map = new ReplicaMapBuilder(disks(380, 380, free)).topic("t", Uuid.ZERO_UUID, 1);
         IntStream.of(400, 150, 60, 10).forEach(size -> map.partition(size * GIB, 0, 1));
 
         assertThat(Clusters.plan(map.build(), ReassignmentGoal.replaceBroker(1, 2))
@@ -104,7 +104,7 @@ class SurprisesTest {
         List<LogDirRoom> dirs = List.of(
                 new LogDirRoom("/a", OptionalLong.of(5 * GIB), false, OptionalLong.of(100 * GIB)),
                 new LogDirRoom("/b", OptionalLong.of(free * GIB), false, OptionalLong.of(100 * GIB)));
-        ReplicaMap map = ReplicaMap.builder(
+        ReplicaMap map = new ReplicaMapBuilder(
                         List.of(new PlacementBroker(0, null, PlacementBroker.Status.AVAILABLE, 1, dirs)))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(20 * GIB, 0)

@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -71,8 +72,7 @@ class TopicSpreadProperties {
             request.strategy(PlacementStrategy.TRAFFIC_ONLY);
         }
 
-        assertThat(Clusters.plan(cluster.map, request.build())
-                        .verify(cluster.map)
+        assertThat(PlanVerifier.verify(Clusters.plan(cluster.map, request.build()), cluster.map)
                         .findings())
                 .as(() -> request.build() + " " + OptimalityProperties.describe(cluster.map))
                 .isEmpty();

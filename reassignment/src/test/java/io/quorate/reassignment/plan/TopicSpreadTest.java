@@ -5,6 +5,7 @@ import static io.quorate.reassignment.plan.ReassignmentGoal.addBrokers;
 import static io.quorate.reassignment.plan.ReassignmentGoal.moveTopics;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -72,7 +73,7 @@ class TopicSpreadTest {
     @ParameterizedTest
     @EnumSource(names = {"SPREAD_TOPICS", "TOTALS_ONLY"})
     void bytesReachTheTolerance(PlacementStrategy strategy) {
-        ReplicaMapBuilder map = ReplicaMap.builder(brokers(4, 1)).topic("t", Uuid.ZERO_UUID, 2);
+        ReplicaMapBuilder map = new ReplicaMapBuilder(brokers(4, 1)).topic("t", Uuid.ZERO_UUID, 2);
         new Random(1).longs(400, GIB, 2 * GIB).forEach(size -> map.partition(size, 0, 1, 2));
 
         ReassignmentPlan plan = Clusters.plan(
@@ -90,7 +91,7 @@ class TopicSpreadTest {
 
     @Test
     void evenTotalsDoNotHideTopicsThatArePiledUp() {
-        ReplicaMapBuilder map = ReplicaMap.builder(brokers(2, 1));
+        ReplicaMapBuilder map = new ReplicaMapBuilder(brokers(2, 1));
         for (int topic = 0; topic < 2; topic++) {
             map.topic("t" + topic, Uuid.ZERO_UUID, 1)
                     .partition(0, topic, 1 - topic)
@@ -232,7 +233,7 @@ class TopicSpreadTest {
 
     /** One topic for each size, with three replicas on consecutive brokers of the first {@code used}. */
     private static ReplicaMap striped(int used, int all, int partitions, long... sizes) {
-        ReplicaMapBuilder map = ReplicaMap.builder(brokers(all, all % 3 == 0 ? 3 : 1));
+        ReplicaMapBuilder map = new ReplicaMapBuilder(brokers(all, all % 3 == 0 ? 3 : 1));
         for (int topic = 0; topic < sizes.length; topic++) {
             map.topic("t" + topic, Uuid.ZERO_UUID, 1);
             for (int first = topic; first < topic + partitions; first++) {

@@ -3,19 +3,21 @@ package io.quorate.reassignment.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** What {@link ReassignmentPlan#verify} makes of disk limits, strict racks, and bounds that are not about all brokers and topics. */
+/** What {@link PlanVerifier} makes of disk limits, strict racks, and bounds that are not about all brokers and topics. */
 class VerifyTest {
     private static final long GIB = 1L << 30;
 
     @Test
     void acceptsADiskReliefByCountInWhichARelievedBrokerAlsoReceives() {
-        ReplicaMap cluster = ReplicaMap.builder(List.of(broker(0, 900, 100), broker(1, 900, 190)))
+        ReplicaMap cluster = new ReplicaMapBuilder(List.of(broker(0, 900, 100), broker(1, 900, 190)))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(20 * GIB, 0)
                 .logDir(0, 1)
@@ -28,23 +30,22 @@ class VerifyTest {
         ReassignmentPlan plan = ReassignmentPlanner.plan("", cluster, request.build());
 
         assertThat(plan.moves()).hasSize(2);
-        assertThat(plan.verify(cluster).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, cluster).findings()).isEmpty();
     }
 
     @Test
     void findsAReceiverThatPassesTheLimitOfADiskRelief() {
         List<PlacementBroker> brokers = List.of(broker(0, 100), broker(1, 210));
-        ReplicaMap before = ReplicaMap.builder(brokers)
+        ReplicaMap before = new ReplicaMapBuilder(brokers)
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(20 * GIB, 0)
                 .build();
-        ReplicaMap after = ReplicaMap.builder(brokers)
+        ReplicaMap after = new ReplicaMapBuilder(brokers)
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(20 * GIB, 1)
                 .build();
 
-        assertThat(Plans.of(ReassignmentGoal.relieveDisks(0.8), before, after, 0)
-                        .verify(before)
+        assertThat(PlanVerifier.verify(Plans.of(ReassignmentGoal.relieveDisks(0.8), before, after, 0), before)
                         .findings())
                 .singleElement()
                 .asString()
@@ -53,7 +54,7 @@ class VerifyTest {
 
     @Test
     void acceptsAChangeOfTheFactorThatLeavesAnotherTopicCrowded() {
-        ReplicaMap cluster = ReplicaMap.builder(Plans.map(4, 2, new int[0][]).brokers())
+        ReplicaMap cluster = new ReplicaMapBuilder(Plans.map(4, 2, new int[0][]).brokers())
                 .topic("crowded", Uuid.ZERO_UUID, 1)
                 .partition(GIB, 0, 2)
                 .topic("t", Uuid.ZERO_UUID, 1)
@@ -65,7 +66,7 @@ class VerifyTest {
         ReassignmentPlan plan = ReassignmentPlanner.plan("", cluster, request.build());
 
         assertThat(plan.moves()).hasSize(1);
-        assertThat(plan.verify(cluster).findings()).isEmpty();
+        assertThat(PlanVerifier.verify(plan, cluster).findings()).isEmpty();
     }
 
     @Test
@@ -82,7 +83,7 @@ class VerifyTest {
                 new ReassignmentPlan.Explanation(
                         lenient.bound(), lenient.reasons(), List.of(), List.of(), List.of(), lenient.whyEmpty()));
 
-        assertThat(strict.verify(before).findings())
+        assertThat(PlanVerifier.verify(strict, before).findings())
                 .containsExactly("t-0 gets two replicas in one rack: [0, 2] is [r0, r0]");
     }
 

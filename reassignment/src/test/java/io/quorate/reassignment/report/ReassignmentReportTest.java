@@ -13,7 +13,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -167,11 +167,11 @@ class ReassignmentReportTest {
 
     @Test
     void withoutSizesNothingIsSaidAboutBytes() {
-        ReplicaMapBuilder map = ReplicaMap.builder(
+        ReplicaMapBuilder map = new ReplicaMapBuilder(
                         List.of(PlacementBroker.available(0, "a"), PlacementBroker.available(1, "a")))
                 .topic("t", Uuid.ZERO_UUID, 1);
         ReplicaMap before = map.partition(ReplicaMap.UNKNOWN_SIZE, 0).build();
-        ReplicaMap after = ReplicaMap.builder(before.brokers())
+        ReplicaMap after = new ReplicaMapBuilder(before.brokers())
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(ReplicaMap.UNKNOWN_SIZE, 1)
                 .build();
@@ -184,7 +184,7 @@ class ReassignmentReportTest {
 
     @Test
     void brokersThatAreOfflineSaySoAndAreNotAveraged() {
-        ReplicaMap before = ReplicaMap.builder(List.of(
+        ReplicaMap before = new ReplicaMapBuilder(List.of(
                         PlacementBroker.available(0, "a"),
                         PlacementBroker.offline(1, "a"),
                         new PlacementBroker(2, "b", PlacementBroker.Status.NOT_RECEIVING, 1, List.of())))

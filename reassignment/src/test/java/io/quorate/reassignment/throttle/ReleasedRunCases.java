@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
-import static io.quorate.reassignment.throttle.SimulatedConfigs.broker;
-import static io.quorate.reassignment.throttle.SimulatedConfigs.topic;
-import static io.quorate.reassignment.throttle.ThrottleGateway.FOLLOWER_RATE;
-import static io.quorate.reassignment.throttle.ThrottleGateway.FOLLOWER_REPLICAS;
-import static io.quorate.reassignment.throttle.ThrottleGateway.LEADER_RATE;
-import static io.quorate.reassignment.throttle.ThrottleGateway.LEADER_REPLICAS;
+import static io.quorate.reassignment.internal.throttle.SimulatedConfigs.broker;
+import static io.quorate.reassignment.internal.throttle.SimulatedConfigs.topic;
+import static io.quorate.reassignment.internal.throttle.ThrottleGateway.FOLLOWER_RATE;
+import static io.quorate.reassignment.internal.throttle.ThrottleGateway.FOLLOWER_REPLICAS;
+import static io.quorate.reassignment.internal.throttle.ThrottleGateway.LEADER_RATE;
+import static io.quorate.reassignment.internal.throttle.ThrottleGateway.LEADER_REPLICAS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.reassignment.Everywhere;
+import io.quorate.reassignment.internal.throttle.AdminThrottleGateway;
+import io.quorate.reassignment.internal.throttle.ConfigChange;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.journal.TopicJournal;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
-import static io.quorate.reassignment.throttle.SimulatedConfigs.broker;
-import static io.quorate.reassignment.throttle.SimulatedConfigs.topic;
-import static io.quorate.reassignment.throttle.ThrottleGateway.FOLLOWER_REPLICAS;
-import static io.quorate.reassignment.throttle.ThrottleGateway.LEADER_RATE;
-import static io.quorate.reassignment.throttle.ThrottleGateway.LEADER_REPLICAS;
-import static io.quorate.reassignment.throttle.ThrottleGateway.LOG_DIR_RATE;
+import static io.quorate.reassignment.internal.throttle.SimulatedConfigs.broker;
+import static io.quorate.reassignment.internal.throttle.SimulatedConfigs.topic;
+import static io.quorate.reassignment.internal.throttle.ThrottleGateway.FOLLOWER_REPLICAS;
+import static io.quorate.reassignment.internal.throttle.ThrottleGateway.LEADER_RATE;
+import static io.quorate.reassignment.internal.throttle.ThrottleGateway.LEADER_REPLICAS;
+import static io.quorate.reassignment.internal.throttle.ThrottleGateway.LOG_DIR_RATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;

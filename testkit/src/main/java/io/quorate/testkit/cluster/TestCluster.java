@@ -3,7 +3,6 @@ package io.quorate.testkit.cluster;
 
 import io.quorate.testkit.cluster.internal.connected.ConnectedTestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
-import io.quorate.testkit.link.internal.Links;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -264,7 +263,6 @@ public interface TestCluster extends AutoCloseable {
 
     /** {@return the directory of the cluster, with one subdirectory per node} */
     Path directory();
-
 
     /**
      * Registers a resource to close with the cluster, before the nodes stop. Resources are closed in reverse order.

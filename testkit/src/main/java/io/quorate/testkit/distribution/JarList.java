@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.distribution;
 
-import io.quorate.testkit.internal.QuorateCache;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.testkit.internal.QuorateCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

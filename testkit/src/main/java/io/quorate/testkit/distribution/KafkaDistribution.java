@@ -2,7 +2,6 @@
 package io.quorate.testkit.distribution;
 
 import io.quorate.testkit.internal.QuorateCache;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

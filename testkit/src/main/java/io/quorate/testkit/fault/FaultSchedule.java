@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
-import io.quorate.testkit.cluster.internal.HasLinks;
-
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
+import io.quorate.testkit.cluster.internal.HasLinks;
 import io.quorate.testkit.internal.Texts;
 import java.time.Duration;
 import java.util.ArrayList;

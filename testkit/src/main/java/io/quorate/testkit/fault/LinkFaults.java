@@ -2,9 +2,8 @@
 package io.quorate.testkit.fault;
 
 import io.quorate.testkit.cluster.internal.HasLinks;
-
-import io.quorate.testkit.link.internal.ProxiedLink;
 import io.quorate.testkit.link.internal.LinkCondition;
+import io.quorate.testkit.link.internal.ProxiedLink;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.testkit.cluster.internal.jvm.NodeJava;
 import io.quorate.testkit.cluster.internal.shared.SharedClusters;
-import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Target;
 import io.quorate.testkit.internal.FileDeletion;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.security.Security;
 import java.io.BufferedReader;
 import java.io.IOException;

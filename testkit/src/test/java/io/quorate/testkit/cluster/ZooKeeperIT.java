@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster;
 
-import io.quorate.testkit.link.Link;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.junit.TestClusterExtension;
-import io.quorate.testkit.link.internal.ProxiedLink;
+import io.quorate.testkit.link.Link;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

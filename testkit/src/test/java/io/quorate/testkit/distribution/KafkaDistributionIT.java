@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.distribution;
 
-import io.quorate.testkit.internal.QuorateCache;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testkit.internal.QuorateCache;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.internal;
 
-import io.quorate.testkit.distribution.JarList;
-import io.quorate.testkit.distribution.KafkaRelease;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,20 +19,6 @@ class QuorateCacheTest {
         assertThat(QuorateCache.locate(HOME::get, xdg::get)).isEqualTo(Path.of("/xdg/quorate"));
         assertThat(QuorateCache.locate(HOME::get, Map.<String, String>of()::get))
                 .isEqualTo(Path.of("/home/me/.cache/quorate"));
-    }
-
-    @Test
-    void aListOfJarsIsForgottenAsSoonAsOneOfThemIsGone(@TempDir Path directory) throws Exception {
-        Path one = Files.createFile(directory.resolve("one.jar"));
-        Path two = Files.createFile(directory.resolve("two.jar"));
-        JarList list = JarList.of(QuorateCache.in(directory), KafkaRelease.of("4.3.1"));
-        assertThat(list.read()).isEmpty();
-
-        list.write(List.of(one, two));
-        assertThat(list.read()).contains(List.of(one, two));
-
-        Files.delete(two);
-        assertThat(list.read()).isEmpty();
     }
 
     @Test

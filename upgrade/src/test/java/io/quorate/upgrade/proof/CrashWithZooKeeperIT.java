@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
-import io.quorate.testkit.link.Link;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
@@ -15,7 +13,7 @@ import io.quorate.health.monitor.HealthMonitorBuilder;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
-import io.quorate.testkit.link.internal.ProxiedLink;
+import io.quorate.testkit.link.Link;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.plan.UpgradeRequest;

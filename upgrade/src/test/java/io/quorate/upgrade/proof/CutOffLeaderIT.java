@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
-import io.quorate.testkit.cluster.internal.HasLinks;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.Await;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
+import io.quorate.testkit.cluster.internal.HasLinks;
 import io.quorate.testkit.fault.Recovery;
 import io.quorate.testkit.link.internal.LinkCondition;
 import io.quorate.testkit.link.internal.Suffering;

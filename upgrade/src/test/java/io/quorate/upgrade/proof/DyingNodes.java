@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
-import io.quorate.testkit.link.Link;
-
 import io.quorate.testkit.cluster.TestCluster;
-import io.quorate.testkit.link.internal.ProxiedLink;
+import io.quorate.testkit.link.Link;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -13,6 +13,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import io.quorate.reassignment.plan.internal.placement.GoalRules;
 import io.quorate.reassignment.plan.internal.placement.IncomingBytes;
 import io.quorate.reassignment.plan.internal.retention.Handover;
 import java.util.ArrayList;
@@ -66,8 +67,8 @@ public final class ReplacementBrokers {
     public static Set<Integer> allowedBy(ReassignmentPlan plan) {
         ReassignmentRequest request = plan.request();
         Set<Integer> allowed = plan.before().brokers().stream()
-                .filter(broker -> broker.status() == PlacementBroker.Status.AVAILABLE
-                        && !request.goal().relieves())
+                .filter(broker ->
+                        broker.status() == PlacementBroker.Status.AVAILABLE && !GoalRules.relieves(request.goal()))
                 .map(PlacementBroker::id)
                 .collect(Collectors.toCollection(TreeSet::new));
         allowed.removeAll(request.excluded());

@@ -6,13 +6,13 @@ import io.quorate.error.JournalException;
 import io.quorate.error.JournalInUseException;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.problem.Problem;
+import io.quorate.reassignment.internal.journal.PlanRecords;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.Cordons;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.ThrottleKeeper;
 import io.quorate.reassignment.journal.JournalRecord;
-import io.quorate.reassignment.journal.JournalState;
-import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,7 +40,7 @@ public record Cleanup(
     /** Returns a sentence for each thing that could not be cleaned up. Without an {@code end} the same plan can resume the run. */
     public List<String> run(Optional<JournalRecord.Ended.Outcome> end) {
         context.reporter().enter(ReassignmentPhase.CLEANING_UP);
-        boolean keepsThrottle = !copying.isEmpty() && throttlesReplicas(JournalState.of(context.journal()));
+        boolean keepsThrottle = !copying.isEmpty() && throttlesReplicas(RecordedRun.of(context.journal()));
         List<String> pending = new ArrayList<>(retry("throttles may still be set", () -> {
             if (keepsThrottle) {
                 return new Attempt(List.of(describeKeptThrottle(copying)), true);
@@ -52,7 +52,7 @@ public record Cleanup(
         }));
         List<String> cordons = retry("brokers may still be cordoned", () -> {
             IntPredicate staysInCluster = broker -> !emptied.contains(broker);
-            if (JournalState.of(context.journal()).cordonsOwed().stream()
+            if (RecordedRun.of(context.journal()).cordonsOwed().stream()
                     .noneMatch(image -> staysInCluster.test(image.nodeId()))) {
                 return new Attempt(List.of(), false);
             }
@@ -84,7 +84,7 @@ public record Cleanup(
         return pending;
     }
 
-    static boolean throttlesReplicas(JournalState run) {
+    static boolean throttlesReplicas(RecordedRun run) {
         return run.throttlesOwed().stream().anyMatch(image -> image.resource().type() == ConfigResource.Type.TOPIC);
     }
 

@@ -17,6 +17,7 @@ import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.internal.placement.GoalRules;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import java.util.HashSet;
@@ -61,8 +62,8 @@ public record GoalCheck(RunContext context, List<String> facts) {
         boolean plannedIsHidden = anyMissing
                 && table.topics().stream()
                         .anyMatch(topic -> visibility.hiddenTopics().contains(topic.name()));
-        boolean needsAllTopics = request.goal().requiresAllTopicsVisible();
-        boolean omitsTopics = request.omittedTopics(visibility).isPresent();
+        boolean needsAllTopics = GoalRules.requiresAllTopicsVisible(request.goal());
+        boolean omitsTopics = GoalRules.omittedTopics(request, visibility).isPresent();
         boolean namedIsHidden = request.goal() instanceof ReassignmentGoal.MoveTopics move
                 && move.topics().stream().anyMatch(visibility.hiddenTopics()::contains);
         Gap gap = visibility.gap().get();

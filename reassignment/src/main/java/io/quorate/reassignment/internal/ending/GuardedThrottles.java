@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.ending;
 
-import io.quorate.reassignment.throttle.ConfigChange;
-import io.quorate.reassignment.throttle.ThrottleGateway;
+import io.quorate.reassignment.internal.throttle.ConfigChange;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.Consumer;

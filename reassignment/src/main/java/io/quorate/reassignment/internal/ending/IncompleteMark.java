@@ -3,10 +3,10 @@ package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.journal.PlanRecords;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.RequestLog;
 import io.quorate.reassignment.internal.run.RunContext;
-import io.quorate.reassignment.journal.PlanRecords;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -10,6 +10,8 @@ import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.observe.Section;
 import io.quorate.problem.Problem;
+import io.quorate.reassignment.internal.journal.PlanRecords;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.Route;
@@ -20,16 +22,14 @@ import io.quorate.reassignment.internal.run.LogDirCancellation;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.internal.run.ThrottleKeeper;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
+import io.quorate.reassignment.internal.throttle.ThrottleLease;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
-import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
-import io.quorate.reassignment.plan.StoredPlan;
-import io.quorate.reassignment.throttle.ThrottleGateway;
-import io.quorate.reassignment.throttle.ThrottleLease;
+import io.quorate.reassignment.plan.internal.access.PlanAccess;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,7 +122,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         OverwrittenRates.correctPreImages(journal, state.clusterId(), unfinished);
         for (String planId : unfinished) {
             try (JournalSession session = journal.open(state.clusterId(), planId)) {
-                JournalState run = JournalState.of(session);
+                RecordedRun run = RecordedRun.of(session);
                 if (run.outcome().isPresent() || run.isIncomplete()) {
                     List<TopicPartition> copying = throttledCopies(session, run);
                     if (copying.isEmpty()) {
@@ -139,7 +139,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     }
 
     /** Returns the partitions whose copies a run has left in flight under its throttle. */
-    private List<TopicPartition> throttledCopies(JournalSession session, JournalState run) {
+    private List<TopicPartition> throttledCopies(JournalSession session, RecordedRun run) {
         if (run.outcome().isPresent() || !Cleanup.throttlesReplicas(run)) {
             return List.of();
         }
@@ -182,7 +182,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     private List<String> settle(
             JournalSession session, Successor wanted, Map<TopicPartition, Fate> fates, Consumer<String> warnings) {
         ClusterState state = gateway.observe(Set.of(Section.REASSIGNMENTS), name -> false);
-        JournalState run = JournalState.of(session);
+        RecordedRun run = RecordedRun.of(session);
         if (run.outcome().isEmpty()) {
             // A run that was killed just after a cancellation has nothing in flight, but may owe an order of replicas.
             if (!state.reassignments().isComplete()
@@ -205,10 +205,10 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     }
 
     /** Returns the copies between log dirs that a run may have in flight. */
-    public static List<LogDirMove> logDirCopies(JournalState run) {
+    public static List<LogDirMove> logDirCopies(RecordedRun run) {
         return run.storedPlan()
                 .filter(_ -> run.isInterrupted())
-                .map(StoredPlan::logDirMoves)
+                .map(PlanAccess.get()::logDirMoves)
                 .orElse(List.of());
     }
 
@@ -243,7 +243,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     public static void dropUnregistered(JournalSession session, ClusterState state) {
         IntPredicate gone =
                 node -> state.brokers().isComplete() && state.broker(node).isEmpty();
-        JournalState owed = JournalState.of(session);
+        RecordedRun owed = RecordedRun.of(session);
         owed.throttlesOwed().stream()
                 .filter(image -> image.resource().type() == ConfigResource.Type.BROKER
                         && gone.test(Integer.parseInt(image.resource().name())))
@@ -294,7 +294,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     /** Deletes the journal if its run has ended and has nothing left to restore. A failure is only logged. */
     public static void forgetIfSettled(JournalSession session) {
         try {
-            if (JournalState.of(session).isSettled()) {
+            if (RecordedRun.of(session).isSettled()) {
                 session.forget();
             }
         } catch (JournalException | JournalInUseException e) {

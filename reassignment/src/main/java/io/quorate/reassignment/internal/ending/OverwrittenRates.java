@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.ending;
 
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalRecord.ThrottlePreImage;
 import io.quorate.reassignment.journal.JournalRecord.ThrottleRate;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ final class OverwrittenRates {
                 values.add(rate);
             }
         });
-        return JournalState.of(session).throttlesOwed().stream()
+        return RecordedRun.of(session).throttlesOwed().stream()
                 .filter(image -> image.resource().type() == ConfigResource.Type.BROKER)
                 .map(image -> new LeftRate(image, values))
                 .toList();

@@ -3,10 +3,10 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.topic.ReplicaIntake;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -38,7 +38,7 @@ public final class Cordons {
 
     private Set<Integer> wanted;
 
-    public Cordons(RunContext context, Set<Integer> leaving, JournalState journal) {
+    public Cordons(RunContext context, Set<Integer> leaving, RecordedRun journal) {
         this.context = context;
         this.wanted = leaving;
         journal.cordonsOwed().forEach(image -> own.add(image.nodeId()));
@@ -131,7 +131,7 @@ public final class Cordons {
             Set<Integer> online,
             Consumer<String> warnings) {
         Map<String, KafkaException> pending = new LinkedHashMap<>();
-        for (JournalRecord.CordonPreImage image : JournalState.of(journal).cordonsOwed()) {
+        for (JournalRecord.CordonPreImage image : RecordedRun.of(journal).cordonsOwed()) {
             int broker = image.nodeId();
             if (brokers.test(broker)) {
                 // The request goes to the broker itself, so it would only time out.

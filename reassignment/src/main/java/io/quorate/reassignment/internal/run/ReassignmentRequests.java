@@ -14,14 +14,14 @@ import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.run.ClusterGateway.FactorChange;
+import io.quorate.reassignment.internal.throttle.InFlightMove;
+import io.quorate.reassignment.internal.throttle.LeaseStatus;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
-import io.quorate.reassignment.throttle.InFlightMove;
-import io.quorate.reassignment.throttle.ThrottleStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -152,7 +152,7 @@ public final class ReassignmentRequests {
             return new Started(0, List.of(), List.of());
         }
         journalIntents(context.journal(), JournalRecord.Intent.Action.REASSIGN, steps);
-        ThrottleStatus throttle = context.throttle()
+        LeaseStatus throttle = context.throttle()
                 .renew(
                         lease -> {
                             List<InFlightMove> throttled = new ArrayList<>(running);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.reassignment.internal.journal.PlanRecords;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.RequestLog;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
-import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.progress.ReassignmentPhase;
@@ -28,7 +28,7 @@ import org.apache.kafka.common.Uuid;
  * {@code UnfinishedRun} read it to resume a run, and {@code Leftovers} to cancel one. Not thread-safe.
  */
 public final class RunHistory {
-    private final JournalState state = new JournalState();
+    private final RecordedRun state = new RecordedRun();
     private final Map<TopicPartition, PartitionMove> planned = new LinkedHashMap<>();
     private final Map<String, Uuid> plannedTopicIds = new HashMap<>();
     private final Map<TopicPartition, Route> amended = new HashMap<>();
@@ -127,7 +127,7 @@ public final class RunHistory {
         }
     }
 
-    public JournalState state() {
+    public RecordedRun state() {
         return state;
     }
 

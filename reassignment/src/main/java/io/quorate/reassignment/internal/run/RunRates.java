@@ -6,7 +6,7 @@ import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Text;
-import io.quorate.reassignment.journal.JournalState;
+import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.TimeWindow;
 import java.time.LocalTime;
@@ -29,7 +29,7 @@ public record RunRates(
     public static final String FIELD = "rates";
 
     /** Returns the last rates of a run; empty if a release that did not store them began it. */
-    public static Optional<RunRates> of(JournalState run) {
+    public static Optional<RunRates> of(RecordedRun run) {
         return run.changedRates()
                 .or(() -> run.storedPlan()
                         .flatMap(plan -> StoredPlanJson.read(

@@ -3,8 +3,8 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import io.quorate.reassignment.plan.PartitionMove;
-import io.quorate.reassignment.throttle.ThrottleGateway;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

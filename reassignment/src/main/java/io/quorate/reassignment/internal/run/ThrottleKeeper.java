@@ -6,18 +6,18 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.problem.Problem;
+import io.quorate.reassignment.internal.journal.PlanRecords;
+import io.quorate.reassignment.internal.journal.RecordedRun;
+import io.quorate.reassignment.internal.throttle.ConfigChange;
+import io.quorate.reassignment.internal.throttle.InFlightMove;
+import io.quorate.reassignment.internal.throttle.LeaseStatus;
+import io.quorate.reassignment.internal.throttle.ThrottleGateway;
+import io.quorate.reassignment.internal.throttle.ThrottleLease;
 import io.quorate.reassignment.journal.JournalSession;
-import io.quorate.reassignment.journal.JournalState;
-import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.progress.ReassignmentEvent;
-import io.quorate.reassignment.throttle.ConfigChange;
+import io.quorate.reassignment.progress.ThrottleEvent;
 import io.quorate.reassignment.throttle.DataRate;
-import io.quorate.reassignment.throttle.InFlightMove;
-import io.quorate.reassignment.throttle.ThrottleEvent;
-import io.quorate.reassignment.throttle.ThrottleGateway;
-import io.quorate.reassignment.throttle.ThrottleLease;
-import io.quorate.reassignment.throttle.ThrottleStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -107,7 +107,7 @@ public final class ThrottleKeeper {
     }
 
     /** Continues a run with this process's rates, and warns if that lifts a limit. */
-    public void resume(JournalState run) {
+    public void resume(RecordedRun run) {
         inherited = !run.throttlesOwed().isEmpty();
         RunRates.of(run).flatMap(recorded::dropped).ifPresent(warning -> {
             LOGGER.warn("{}", warning);
@@ -151,7 +151,7 @@ public final class ThrottleKeeper {
     }
 
     /** Journals and applies the current rate, and runs the renewal. Without a rate it sets nothing, and returns a complete status. */
-    ThrottleStatus renew(Function<ThrottleLease, ThrottleStatus> renewal, Set<Integer> online) {
+    LeaseStatus renew(Function<ThrottleLease, LeaseStatus> renewal, Set<Integer> online) {
         journalChangedRates();
         Optional<DataRate> rate = rate();
         if (rate.isEmpty()) {
@@ -161,11 +161,11 @@ public final class ThrottleKeeper {
             } else if (inherited) {
                 dropInherited(online);
             }
-            return new ThrottleStatus(Map.of(), List.of(), false);
+            return LeaseStatus.NOTHING_TO_DO;
         }
         ThrottleLease held = lease(rate.get());
-        if (!held.rate().equals(rate.get())) {
-            reportEvents(held.changeRate(rate.get()));
+        if (held.bytesPerSecond() != rate.get().bytesPerSecond()) {
+            reportEvents(held.changeRate(rate.get().bytesPerSecond()));
         }
 
         suspended = false;
@@ -175,7 +175,7 @@ public final class ThrottleKeeper {
 
     /** A refusal does not end the run, whose copies are only slower than it wants. */
     private void dropInherited(Set<Integer> online) {
-        ThrottleStatus status = release(() -> online);
+        LeaseStatus status = release(() -> online);
         inherited = !status.isComplete() && fatal.isEmpty();
         fatal.ifPresent(error -> reporter.warn(
                 "The earlier throttle could not be removed, so it still applies to the copies: " + error.getMessage()));
@@ -210,14 +210,12 @@ public final class ThrottleKeeper {
 
     private ThrottleLease lease(DataRate firstRate) {
         if (lease == null) {
-            lease = ThrottleLease.builder(gateway, journal, firstRate)
-                    .lowestRate(lowest)
-                    .build();
+            lease = new ThrottleLease(gateway, journal, firstRate.bytesPerSecond());
         }
         return lease;
     }
 
-    private ThrottleStatus reportAndThrowIfFatal(ThrottleStatus status) {
+    private LeaseStatus reportAndThrowIfFatal(LeaseStatus status) {
         reportEvents(status);
         if (fatal.isPresent()) {
             throw fatal.get();
@@ -226,12 +224,12 @@ public final class ThrottleKeeper {
     }
 
     /** Restores what was before, also what an earlier run of the plan has left. */
-    public ThrottleStatus release(Supplier<Set<Integer>> online) {
+    public LeaseStatus release(Supplier<Set<Integer>> online) {
         releasing = true;
         fatal = Optional.empty();
         ThrottleLease held = lease;
         if (held != null) {
-            ThrottleStatus status = held.release(online.get());
+            LeaseStatus status = held.release(online.get());
             for (ThrottleEvent event : status.events()) {
                 if (event instanceof ThrottleEvent.LeftToOthers left) {
                     left.found().ifPresent(value -> noteKeptRate(left.resource(), left.key(), value));
@@ -240,8 +238,8 @@ public final class ThrottleKeeper {
             return reportEvents(status);
         }
         // This run took no lease, but the journal may record throttles that an earlier run did not restore.
-        return JournalState.of(journal).throttlesOwed().isEmpty()
-                ? new ThrottleStatus(Map.of(), List.of(), false)
+        return RecordedRun.of(journal).throttlesOwed().isEmpty()
+                ? LeaseStatus.NOTHING_TO_DO
                 : reportEvents(ThrottleLease.restore(gateway, journal, online.get()));
     }
 
@@ -310,13 +308,13 @@ public final class ThrottleKeeper {
         return fatal.isPresent();
     }
 
-    private ThrottleStatus reportEvents(ThrottleStatus status) {
+    private LeaseStatus reportEvents(LeaseStatus status) {
         status.events().forEach(event -> reporter.report(new ReassignmentEvent.ThrottleNoticed(event)));
         return status;
     }
 
     /** Returns a sentence for each throttle that could not be restored. */
-    public static List<String> describeUnrestored(ThrottleStatus status) {
+    public static List<String> describeUnrestored(LeaseStatus status) {
         Set<String> owed = new TreeSet<>();
         status.missing()
                 .forEach((resource, why) -> owed.add("the throttle of "

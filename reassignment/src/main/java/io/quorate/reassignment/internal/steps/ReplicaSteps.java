@@ -26,8 +26,8 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -163,7 +163,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
             byPartition.put(move.partition(), move);
             brokers.addAll(move.to());
         }
-        ReplicaMapBuilder map = ReplicaMap.builder(brokers.stream()
+        ReplicaMapBuilder map = new ReplicaMapBuilder(brokers.stream()
                 .map(node -> PlacementBroker.available(
                         node, state.broker(node).map(Broker::rack).orElse(null)))
                 .toList());

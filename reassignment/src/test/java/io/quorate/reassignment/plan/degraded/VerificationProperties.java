@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan.degraded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -13,7 +14,7 @@ class VerificationProperties {
         RandomInput input = new RandomInput(seed);
         Outcome outcome = Outcome.of(input, input.request(input.anyGoal()));
 
-        assertThat(outcome.plan().verify(outcome.plan().before()).findings())
+        assertThat(PlanVerifier.verify(outcome.plan(), outcome.plan().before()).findings())
                 .as("%s", outcome)
                 .isEmpty();
     }

@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: Apache-2.0
 /** What the faults share with the delivery check, and with the processes of nodes. It is not API. */
 @NullMarked
 package io.quorate.testkit.fault.internal;

@@ -150,7 +150,8 @@ final class LinkLoop implements Runnable {
             InetSocketAddress peer = (InetSocketAddress) near.getRemoteAddress();
             // The peer's address shows which node connects. Any other peer is a client.
             var from = NodeAddress.nodeAt(peer.getAddress());
-            ProxiedLink link = new ProxiedLink(from, front.nodeId(), from.isPresent() ? front.forNodes() : Traffic.CLIENT);
+            ProxiedLink link =
+                    new ProxiedLink(from, front.nodeId(), from.isPresent() ? front.forNodes() : Traffic.CLIENT);
             LinkState state = links.computeIfAbsent(link, key -> new LinkState(key, conditionOf(key)));
             Connection connection = new Connection(state, near, front.destination(), selector);
             connection.attach();

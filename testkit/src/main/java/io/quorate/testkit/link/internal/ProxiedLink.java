@@ -2,7 +2,6 @@
 package io.quorate.testkit.link.internal;
 
 import io.quorate.testkit.link.Link;
-
 import java.util.OptionalInt;
 
 /**

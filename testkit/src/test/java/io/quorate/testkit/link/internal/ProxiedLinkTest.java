@@ -23,7 +23,8 @@ class ProxiedLinkTest {
         assertThat(from.leaves(2)).isFalse();
         assertThat(new ProxiedLink(OptionalInt.of(1), 1, Traffic.CONTROLLER).touches(1))
                 .isFalse();
-        assertThat(new ProxiedLink(OptionalInt.empty(), 1, Traffic.CLIENT).touches(1)).isTrue();
+        assertThat(new ProxiedLink(OptionalInt.empty(), 1, Traffic.CLIENT).touches(1))
+                .isTrue();
         assertThat(new ProxiedLink(OptionalInt.empty(), 1, Traffic.CLIENT)).hasToString("clients -> node 1 (CLIENT)");
     }
 

@@ -59,7 +59,7 @@ public final class BrokerRoles {
         Set<Integer> newNodeIds = onlyNewReceive ? newNodeIds(cluster, request.goal()) : Set.of();
         double[] capacities = capacities(cluster, request);
         boolean offlineBrokersKeep = request.movement() != MovementPolicy.FULL_BALANCE
-                || request.goal().relieves()
+                || GoalRules.relieves(request.goal())
                 || request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor;
         for (int i = 0; i < brokers.size(); i++) {
             PlacementBroker broker = brokers.get(i);

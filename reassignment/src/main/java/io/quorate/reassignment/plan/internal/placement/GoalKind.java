@@ -18,7 +18,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
 import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
 import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 
-/** The groups of goals that the planner, the texts and the runs treat alike. The verifier classifies goals by itself. */
+/** The groups of goals that the planner, the texts and the runs treat alike. The tests' verifier classifies goals by itself. */
 public enum GoalKind {
     /** Spreads replicas over the brokers that may hold them. */
     BALANCE,

@@ -156,8 +156,9 @@ public final class PlacementFindings {
     private void refuseSharedRacks(ReplicaSlots slots, int[] sharingRack) {
         PlacementTask task = slots.task;
         int[] refused = Arrays.stream(sharingRack)
-                .filter(partition ->
-                        task.request.goal().relieves() ? hasMoved(slots, partition) : !task.frozen.get(partition))
+                .filter(partition -> GoalRules.relieves(task.request.goal())
+                        ? hasMoved(slots, partition)
+                        : !task.frozen.get(partition))
                 .toArray();
         if (refused.length > 0) {
             otherProblems.add(new PlanProblem.RacksNotSpread(

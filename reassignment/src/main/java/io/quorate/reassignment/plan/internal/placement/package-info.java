@@ -155,7 +155,7 @@
  *       {@code NEW_BROKER}, unless {@code MoveReason} gets a constant for it.
  *   <li><em>Explicit targets.</em> {@code TargetPlacement} never asks {@code mayTake}, and needs its own check. (It has none for the topic
  *       cap.)
- *   <li><em>The verifier</em> needs an independent check in {@code VerifierRules}, or in {@code VerifierBrokers} for whole brokers. As for
+ *   <li><em>The tests' verifier</em> needs an independent check in {@code VerifierRules}, or in {@code VerifierBrokers} for whole brokers. As for
  *       the topic cap, {@code VerifierRules} must not call the rule's moves needless under {@code FORCED_ONLY}, and {@code VerifierFigures}
  *       must accept more forced moves than it can recompute.
  *   <li><em>The run</em> chooses receivers too, with its own copy of the rules and counts in {@code ReplacementBrokers} (package

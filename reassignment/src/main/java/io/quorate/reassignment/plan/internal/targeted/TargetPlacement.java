@@ -14,8 +14,8 @@ import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.internal.placement.IncomingBytes;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import java.util.ArrayList;
@@ -267,7 +267,7 @@ public final class TargetPlacement {
     }
 
     private ReplicaMap buildClusterAfter() {
-        ReplicaMapBuilder after = ReplicaMap.builder(cluster.brokers());
+        ReplicaMapBuilder after = new ReplicaMapBuilder(cluster.brokers());
         for (ReplicaMap.Topic topic : cluster.topics()) {
             after.topic(topic.name(), topic.id(), topic.minInSyncReplicas());
             for (int number = 0; number < topic.partitionCount(); number++) {

@@ -7,8 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
-import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.Random;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
@@ -51,7 +50,7 @@ class BrokerSetLimitsProperties {
     }
 
     private static PlacementTask task(int brokers, int racks, Random random) {
-        ReplicaMapBuilder builder = ReplicaMap.builder(IntStream.range(0, brokers)
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(IntStream.range(0, brokers)
                         .mapToObj(node -> PlacementBroker.available(node, "r" + random.nextInt(racks)))
                         .toList())
                 .topic("t", Uuid.ZERO_UUID, 0);

@@ -14,6 +14,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class PlacementExamplesTest {
     private static final long GB = 1_000_000_000L;
 
-    private static final ReplicaMap CLUSTER = ReplicaMap.builder(brokers("a", "a", "a", "b", "b"))
+    private static final ReplicaMap CLUSTER = new ReplicaMapBuilder(brokers("a", "a", "a", "b", "b"))
             .topic("audit", Uuid.ZERO_UUID, 0)
             .partition(GB, 11, 14)
             .topic("orders", Uuid.ZERO_UUID, 0)
@@ -133,7 +134,7 @@ class PlacementExamplesTest {
         List<LogDirRoom> logDirs = List.of(
                 new LogDirRoom("/a", OptionalLong.of(100 * GB), false, OptionalLong.of(1000 * GB)),
                 new LogDirRoom("/b", OptionalLong.of(900 * GB), false, OptionalLong.of(1000 * GB)));
-        ReplicaMap cluster = ReplicaMap.builder(
+        ReplicaMap cluster = new ReplicaMapBuilder(
                         List.of(new PlacementBroker(11, null, PlacementBroker.Status.AVAILABLE, 1, logDirs)))
                 .build();
 
@@ -166,7 +167,8 @@ class PlacementExamplesTest {
 
     private static PlacementTask emptyTask(String... racks) {
         return task(
-                ReplicaMap.builder(brokers(racks)).build(), ReassignmentRequest.of(new ReassignmentGoal.Rebalance()));
+                new ReplicaMapBuilder(brokers(racks)).build(),
+                ReassignmentRequest.of(new ReassignmentGoal.Rebalance()));
     }
 
     /** Returns a task that cannot build a result, which only the package of {@link ReplicaMap} can do. */

@@ -10,7 +10,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import io.quorate.reassignment.plan.internal.placement.ReplicaOrder;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
@@ -185,7 +185,7 @@ class SpreadExamplesTest {
     }
 
     private static ReplicaMapBuilder brokers(int count) {
-        return ReplicaMap.builder(IntStream.rangeClosed(1, count)
+        return new ReplicaMapBuilder(IntStream.rangeClosed(1, count)
                 .mapToObj(nodeId -> PlacementBroker.available(nodeId, null))
                 .toList());
     }

@@ -15,7 +15,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
@@ -76,7 +76,7 @@ class TargetedExamplesTest {
     @Test
     void theSlackLetsALogDirTakeAReplicaThatNearlyFits() {
         List<LogDirRoom> dirs = List.of(logDir("/d0", 400), logDir("/d1", 139), logDir("/d2", 61));
-        ReplicaMap cluster = ReplicaMap.builder(
+        ReplicaMap cluster = new ReplicaMapBuilder(
                         List.of(new PlacementBroker(0, null, PlacementBroker.Status.AVAILABLE, 1, dirs)))
                 .topic("t", Uuid.ZERO_UUID, 1)
                 .partition(72 * GB, 0)
@@ -103,7 +103,7 @@ class TargetedExamplesTest {
     }
 
     private static ReplicaMapBuilder threeBrokers() {
-        return ReplicaMap.builder(IntStream.range(0, 3)
+        return new ReplicaMapBuilder(IntStream.range(0, 3)
                         .mapToObj(id -> PlacementBroker.available(id, null))
                         .toList())
                 .topic("t", Uuid.ZERO_UUID, 1);

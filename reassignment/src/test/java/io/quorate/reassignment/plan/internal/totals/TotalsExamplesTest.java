@@ -12,7 +12,7 @@ import io.quorate.reassignment.plan.PlacementStrategy;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
-import io.quorate.reassignment.plan.ReplicaMapBuilder;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.internal.placement.Bands;
 import io.quorate.reassignment.plan.internal.placement.Drops;
 import io.quorate.reassignment.plan.internal.placement.FairShares;
@@ -107,7 +107,7 @@ class TotalsExamplesTest {
 
     private static PlacementTask task(ReplicaMap cluster, ReassignmentRequest.Builder request) {
         return new PlacementTask(cluster, request.build(), (firstSlot, brokers) -> {
-            ReplicaMapBuilder builder = ReplicaMap.builder(cluster.brokers()).topic("t", Uuid.ZERO_UUID, 0);
+            ReplicaMapBuilder builder = new ReplicaMapBuilder(cluster.brokers()).topic("t", Uuid.ZERO_UUID, 0);
             for (int partition = 0; partition < cluster.partitionCount(); partition++) {
                 builder.partition(
                         cluster.size(partition),
@@ -118,7 +118,7 @@ class TotalsExamplesTest {
     }
 
     private static ReplicaMap cluster(int brokerCount, String partitions, int... megabytes) {
-        ReplicaMapBuilder builder = ReplicaMap.builder(IntStream.range(0, brokerCount)
+        ReplicaMapBuilder builder = new ReplicaMapBuilder(IntStream.range(0, brokerCount)
                         .mapToObj(id -> PlacementBroker.available(id, null))
                         .toList())
                 .topic("t", Uuid.ZERO_UUID, 0);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
-import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.access.ReplicaMapBuilder;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -34,6 +34,6 @@ class VerifierExamplesTest {
                 .mapToObj(id -> PlacementBroker.available(id, racks[id]))
                 .toList();
         return new VerifierBrokers(
-                ReplicaMap.builder(brokers).build(), ReassignmentRequest.of(ReassignmentGoal.rebalance()));
+                new ReplicaMapBuilder(brokers).build(), ReassignmentRequest.of(ReassignmentGoal.rebalance()));
     }
 }

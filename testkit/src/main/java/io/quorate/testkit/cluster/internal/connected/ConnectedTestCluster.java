@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster.internal.connected;
 
-import io.quorate.testkit.cluster.internal.HasLinks;
-
 import io.quorate.testkit.cluster.Endpoint;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterException;
 import io.quorate.testkit.cluster.TestNode;
 import io.quorate.testkit.cluster.internal.ClosedFirst;
+import io.quorate.testkit.cluster.internal.HasLinks;
 import io.quorate.testkit.cluster.internal.Membership;
 import io.quorate.testkit.cluster.internal.NodeLookup;
 import io.quorate.testkit.cluster.internal.OpenClusters;

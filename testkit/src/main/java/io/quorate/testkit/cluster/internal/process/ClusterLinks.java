@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster.internal.process;
 
-import io.quorate.testkit.link.Link;
-
 import io.quorate.testkit.cluster.Endpoint;
-import io.quorate.testkit.cluster.internal.jvm.NodeSelectorProvider;
 import io.quorate.testkit.cluster.TestClusterException;
 import io.quorate.testkit.cluster.internal.jvm.NodeJvm;
+import io.quorate.testkit.cluster.internal.jvm.NodeSelectorProvider;
 import io.quorate.testkit.cluster.internal.spec.NodePorts;
 import io.quorate.testkit.cluster.internal.spec.Wiring;
+import io.quorate.testkit.link.Link;
 import io.quorate.testkit.link.internal.Front;
-import io.quorate.testkit.link.internal.ProxiedLink;
 import io.quorate.testkit.link.internal.Links;
 import io.quorate.testkit.link.internal.NodeAddress;
 import io.quorate.testkit.link.internal.Traffic;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster.internal.process;
 
-import io.quorate.testkit.link.Link;
-
 import io.quorate.testkit.cluster.Endpoint;
 import io.quorate.testkit.cluster.Quorum;
 import io.quorate.testkit.cluster.internal.ClusterFiles;
@@ -10,7 +8,7 @@ import io.quorate.testkit.cluster.internal.ManagedNodes;
 import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
 import io.quorate.testkit.cluster.internal.spec.NodeProperties;
 import io.quorate.testkit.cluster.internal.spec.Releases;
-import io.quorate.testkit.link.internal.ProxiedLink;
+import io.quorate.testkit.link.Link;
 import io.quorate.testkit.security.internal.ClusterSecurity;
 import io.quorate.testkit.time.Time;
 import java.util.Arrays;

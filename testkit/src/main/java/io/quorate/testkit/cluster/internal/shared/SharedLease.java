@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.testkit.cluster.TestClusterException;
 import io.quorate.testkit.cluster.internal.jvm.SharedLife;
-import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.internal.FileDeletion;
+import io.quorate.testkit.internal.QuorateCache;
 import io.quorate.testkit.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;
