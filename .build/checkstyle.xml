@@ -1,7 +1,7 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Only what no other tool checks: the size of files and of parameter lists, decisions by our own text, lines joined without escaping, and missing Javadoc (docs/adr/0001). -->
+<!-- Only what no other tool checks: the size of files, methods and parameter lists, decisions by our own text, lines joined without escaping, and missing Javadoc (docs/adr/0001). -->
 <module name="Checker">
   <!-- Matches a file with a 401st line of code. Comments, imports and blank lines do not count. -->
   <module name="RegexpMultiline">
@@ -33,6 +33,9 @@
     <property name="files" value="[\\/](internal|examples)[\\/]"/>
   </module>
   <module name="TreeWalker">
+    <module name="MethodLength">
+      <property name="max" value="60"/>
+    </module>
     <module name="ParameterNumber">
       <property name="max" value="5"/>
       <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>
