@@ -15,7 +15,7 @@
   <properties>
     <quorate.module.name>io.quorate.core</quorate.module.name>
     <quorate.module.phase>prepare-package</quorate.module.phase>
-    <quorate.pure.packages>io.quorate.cluster:io.quorate.availability:io.quorate.topic:io.quorate.internal.risk:io.quorate.topology:io.quorate.health:io.quorate.health.group</quorate.pure.packages>
+    <quorate.pure.packages>io.quorate.cluster:io.quorate.availability:io.quorate.topic:io.quorate.internal.risk:io.quorate.topology:io.quorate.health:io.quorate.health.group:io.quorate.health.group.internal</quorate.pure.packages>
     <quorate.pure.classes>io.quorate.cluster.*:io.quorate.availability.*:io.quorate.topic.*:io.quorate.internal.risk.*:io.quorate.topology.*:io.quorate.health.*</quorate.pure.classes>
     <!-- The jar with Kafka's LocalTieredStorage; in 3.9 and 4.1 its classifier is "test". -->
     <quorate.tiered.release>4.4.0</quorate.tiered.release>

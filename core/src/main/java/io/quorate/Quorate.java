@@ -6,7 +6,7 @@ import io.quorate.access.apply.AccessOperations;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.execute.ClusterRestore;
-import io.quorate.backup.observe.ClusterExport;
+import io.quorate.backup.internal.observe.ClusterExport;
 import io.quorate.claim.Claims;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
@@ -291,6 +291,11 @@ public final class Quorate implements AutoCloseable {
     /**
      * Backs up the cluster's metadata: topics, configs, committed offsets, ACLs and quotas, but no records. Changes nothing. Use
      * {@link #restore} to apply the backup to a cluster.
+     *
+     * <p>Data that the principal may not describe is reported as denied, not as empty. Kafka silently omits unauthorized topics and groups from
+     * listings. To detect this, Quorate tries to describe a topic or group with a made-up name. If Kafka denies the request instead of
+     * reporting that the name does not exist, ACLs might also hide existing topics or groups. For a complete backup, a principal needs
+     * {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
      *
      * @return the backup, to be written to a file; anything that could not be read is reported as a {@link io.quorate.cluster.Gap}, with
      *     the cause

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.internal.acl.AclText;
 import io.quorate.internal.text.Text;
 import java.util.Arrays;
 import java.util.Collection;

@@ -10,6 +10,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
+import io.quorate.internal.acl.AclText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,6 +2,7 @@
 package io.quorate.access;
 
 import io.quorate.backup.QuotaBackup;
+import io.quorate.internal.acl.AclText;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Subject;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static io.quorate.access.AclIndex.ANYBODY;
 
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.access.AccessState.WithoutAcls;
+import io.quorate.internal.acl.AclText;
 import io.quorate.topic.Ownership;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.acl.AclHosts;
+import io.quorate.internal.acl.AclText;
 import io.quorate.internal.acl.FirstAcls;
 import io.quorate.internal.acl.LikelyMistakes;
 import java.util.ArrayList;

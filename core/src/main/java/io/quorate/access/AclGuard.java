@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessStep.ChangeLimit;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
+import io.quorate.internal.acl.AclText;
 import io.quorate.internal.acl.FirstAcls;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;

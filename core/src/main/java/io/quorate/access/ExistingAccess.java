@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.acl.AclText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

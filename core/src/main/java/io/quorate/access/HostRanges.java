@@ -5,6 +5,7 @@ import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.acl.AclHosts;
+import io.quorate.internal.acl.AclText;
 import java.util.List;
 import org.apache.kafka.common.acl.AclBinding;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.config.ControllerElections;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.Approval;

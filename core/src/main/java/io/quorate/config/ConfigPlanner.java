@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
@@ -15,6 +14,7 @@ import io.quorate.internal.bugs.SlowStart;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.ControllerElections;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.Rejections;
 import io.quorate.internal.risk.ConfigRisk;

@@ -2,7 +2,7 @@
 package io.quorate.deploy;
 
 import io.quorate.topology.ClusterTopology;
-import io.quorate.topology.NodeRole;
+import io.quorate.topology.ProcessRole;
 import io.quorate.topology.TopologyNode;
 import java.util.List;
 
@@ -14,22 +14,22 @@ record BudgetManifests(ClusterTopology topology, String namespace, boolean forbi
     List<YamlMap> budgets() {
         if (topology.controllers().stream().noneMatch(TopologyNode::isBroker)) {
             return List.of(
-                    ofRole(NodeRole.BROKER, topology.brokers().size()),
-                    ofRole(NodeRole.CONTROLLER, topology.controllers().size()));
+                    ofRole(ProcessRole.BROKER, topology.brokers().size()),
+                    ofRole(ProcessRole.CONTROLLER, topology.controllers().size()));
         }
         // A node with both roles would match both budgets, so one budget covers all pods. It has the name of the
         // brokers' budget, so that applying it replaces that one.
         return List.of(budget(
-                NodeRole.BROKER,
+                ProcessRole.BROKER,
                 evictionLimit(topology.nodes().size())
                         .put(
                                 "selector",
                                 YamlMap.of("matchLabels", Labels.of(topology)),
-                                "Covers all pods. After you apply this, delete the budget " + name(NodeRole.CONTROLLER)
-                                        + " if it exists.")));
+                                "Covers all pods. After you apply this, delete the budget "
+                                        + name(ProcessRole.CONTROLLER) + " if it exists.")));
     }
 
-    private YamlMap ofRole(NodeRole role, int pods) {
+    private YamlMap ofRole(ProcessRole role, int pods) {
         return budget(role, evictionLimit(pods).put("selector", YamlMap.of("matchLabels", Labels.of(topology, role))));
     }
 
@@ -50,14 +50,14 @@ record BudgetManifests(ClusterTopology topology, String namespace, boolean forbi
                         "All pods but one, in sync or not. While retiring nodes still run, generate this file with forbidEvictions().");
     }
 
-    private YamlMap budget(NodeRole role, YamlMap spec) {
+    private YamlMap budget(ProcessRole role, YamlMap spec) {
         return YamlMap.of("apiVersion", "policy/v1")
                 .put("kind", "PodDisruptionBudget")
                 .put("metadata", Labels.metadata(topology, namespace, name(role)))
                 .put("spec", spec);
     }
 
-    private String name(NodeRole role) {
+    private String name(ProcessRole role) {
         return topology.name() + "-" + role.configValue() + "s";
     }
 }

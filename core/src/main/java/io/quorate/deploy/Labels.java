@@ -2,7 +2,7 @@
 package io.quorate.deploy;
 
 import io.quorate.topology.ClusterTopology;
-import io.quorate.topology.NodeRole;
+import io.quorate.topology.ProcessRole;
 
 /** The labels by which services, budgets and policies find pods. */
 final class Labels {
@@ -14,11 +14,11 @@ final class Labels {
         return new YamlMap().put("app.kubernetes.io/name", "kafka").put(INSTANCE, topology.name());
     }
 
-    static YamlMap of(ClusterTopology topology, NodeRole role) {
+    static YamlMap of(ClusterTopology topology, ProcessRole role) {
         return of(topology).put(key(role), "yes");
     }
 
-    static String key(NodeRole role) {
+    static String key(ProcessRole role) {
         return "quorate.io/" + role.configValue();
     }
 

@@ -3,7 +3,7 @@ package io.quorate.deploy;
 
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.Listener;
-import io.quorate.topology.NodeRole;
+import io.quorate.topology.ProcessRole;
 import io.quorate.topology.Storage;
 import io.quorate.topology.TopologyNode;
 import java.util.ArrayList;
@@ -132,7 +132,7 @@ final class PodManifests {
 
     private YamlMap podLabels() {
         YamlMap labels = Labels.of(topology).put("quorate.io/set", name);
-        for (NodeRole role : first.roles()) {
+        for (ProcessRole role : first.roles()) {
             labels.put(Labels.key(role), "yes");
         }
         return labels;
@@ -166,7 +166,7 @@ final class PodManifests {
 
     /** Keeps nodes of the same role on different machines, and the pods of a rack in that rack's zone. */
     private YamlMap affinity() {
-        NodeRole role = first.isBroker() ? NodeRole.BROKER : NodeRole.CONTROLLER;
+        ProcessRole role = first.isBroker() ? ProcessRole.BROKER : ProcessRole.CONTROLLER;
         YamlMap affinity = new YamlMap();
         set.zone(topology.name())
                 .ifPresent(rack -> affinity.put(
@@ -192,7 +192,7 @@ final class PodManifests {
 
     /** Counts the pods of all StatefulSets. A combined node counts controllers, so that brokers cannot push the voters into one zone. */
     private YamlMap zoneSpread() {
-        NodeRole role = first.isController() ? NodeRole.CONTROLLER : NodeRole.BROKER;
+        ProcessRole role = first.isController() ? ProcessRole.CONTROLLER : ProcessRole.BROKER;
         return new YamlMap()
                 .put("maxSkew", 1)
                 .put("topologyKey", ZONE)

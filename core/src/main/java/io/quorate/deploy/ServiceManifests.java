@@ -3,7 +3,7 @@ package io.quorate.deploy;
 
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.Listener;
-import io.quorate.topology.NodeRole;
+import io.quorate.topology.ProcessRole;
 import io.quorate.topology.TopologyNode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,7 +36,7 @@ final class ServiceManifests {
                 .put("selector", Labels.of(topology))
                 .put("ports", ports(all));
         YamlMap bootstrap = new YamlMap()
-                .put("selector", Labels.of(topology, NodeRole.BROKER))
+                .put("selector", Labels.of(topology, ProcessRole.BROKER))
                 .put("ports", ports(clients));
         return List.of(
                 service(KubernetesManifests.headless(topology), nodes),

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * An abstraction of the clock and of sleeping. Tests use {@link ManualTime}.
+ * An abstraction of the clock and of sleeping, which a test can implement to control both.
  *
  * <p>Thread-safe.
  */

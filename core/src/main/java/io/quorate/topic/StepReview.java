@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ControllerElections;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.problem.Subject;

@@ -30,7 +30,7 @@ import java.util.Set;
  *     those that a dynamic config overrides
  */
 record FormerNode(
-        Set<NodeRole> roles,
+        Set<ProcessRole> roles,
         Optional<String> rack,
         Map<String, Endpoint> endpoints,
         Optional<String> pod,
@@ -41,7 +41,7 @@ record FormerNode(
         Map<String, String> staticLogDefaults) {
 
     boolean isBroker() {
-        return roles.contains(NodeRole.BROKER);
+        return roles.contains(ProcessRole.BROKER);
     }
 
     boolean hasKnownProperties() {

@@ -42,7 +42,7 @@ final class NodeProperties {
     private static void addKRaftSettings(ClusterTopology topology, TopologyNode node, Map<String, String> settings) {
         settings.put(
                 "process.roles",
-                node.roles().stream().map(NodeRole::configValue).collect(Collectors.joining(",")));
+                node.roles().stream().map(ProcessRole::configValue).collect(Collectors.joining(",")));
         settings.put("node.id", String.valueOf(node.nodeId()));
         Listener listener = topology.controllerListener().orElseThrow();
         settings.put(

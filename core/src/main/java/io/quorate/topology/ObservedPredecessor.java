@@ -82,12 +82,12 @@ final class ObservedPredecessor {
 
     private FormerNode readNode(int id) {
         ConfigSet nodeConfigs = configs.getOrDefault(id, NO_CONFIGS);
-        Set<NodeRole> roles = EnumSet.noneOf(NodeRole.class);
+        Set<ProcessRole> roles = EnumSet.noneOf(ProcessRole.class);
         if (brokers.contains(id)) {
-            roles.add(NodeRole.BROKER);
+            roles.add(ProcessRole.BROKER);
         }
         if (voters.contains(id) || nodeConfigs.value("process.roles").orElse("").contains("controller")) {
-            roles.add(NodeRole.CONTROLLER);
+            roles.add(ProcessRole.CONTROLLER);
         }
         Map<String, String> properties = new TreeMap<>();
         Set<String> keysWithUnknownValue = new HashSet<>();

@@ -109,7 +109,7 @@ record Predecessor(
     /** Returns whether the settings of any controller are known. In an observed cluster, that takes a combined node. */
     boolean hasKnownControllerProperties() {
         return nodes.values().stream()
-                .anyMatch(node -> node.hasKnownProperties() && node.roles().contains(NodeRole.CONTROLLER));
+                .anyMatch(node -> node.hasKnownProperties() && node.roles().contains(ProcessRole.CONTROLLER));
     }
 
     static Set<Integer> controllerIds(ClusterTopology topology) {

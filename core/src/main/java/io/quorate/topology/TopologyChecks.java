@@ -58,16 +58,16 @@ final class TopologyChecks {
     private void checkControllers() {
         int controllerCount = topology.controllers().size();
         if (controllerCount < ENOUGH_RACKS) {
-            findings.add(new QuorumFinding.TooFewControllers(controllerCount));
+            findings.add(new ControllerFinding.TooFewControllers(controllerCount));
         } else if (controllerCount % 2 == 0) {
-            findings.add(new QuorumFinding.EvenControllers(controllerCount));
+            findings.add(new ControllerFinding.EvenControllers(controllerCount));
         }
         List<Integer> combined = topology.controllers().stream()
                 .filter(TopologyNode::isBroker)
                 .map(TopologyNode::nodeId)
                 .toList();
         if (!combined.isEmpty()) {
-            findings.add(new QuorumFinding.CombinedNodes(combined));
+            findings.add(new ControllerFinding.CombinedNodes(combined));
         }
         topology.failureTolerance().unknownRacks(Losses.racks(1)).ifPresent(findings::add);
         Map<String, Integer> perRack = new TreeMap<>();
@@ -76,7 +76,7 @@ final class TopologyChecks {
         if (topology.racks().size() >= ENOUGH_RACKS) {
             perRack.forEach((rack, controllersInRack) -> {
                 if (controllersInRack > (controllerCount - 1) / 2 && controllerCount > 1) {
-                    findings.add(new QuorumFinding.ControllersInOneRack(rack, controllersInRack, controllerCount));
+                    findings.add(new ControllerFinding.ControllersInOneRack(rack, controllersInRack, controllerCount));
                 }
             });
         }
@@ -95,7 +95,7 @@ final class TopologyChecks {
             findings.add(new NodeFinding.RackMissing(brokersWithoutRack));
         }
         if (topology.racks().size() == 2 && topology.quorum() != QuorumKind.ZOOKEEPER) {
-            findings.add(new QuorumFinding.TwoRacks(List.copyOf(topology.racks())));
+            findings.add(new ControllerFinding.TwoRacks(List.copyOf(topology.racks())));
         }
         if (brokerRackCount > 1) {
             int replicas = topology.durability().replicationFactor();

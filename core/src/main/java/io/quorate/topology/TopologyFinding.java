@@ -4,7 +4,7 @@ package io.quorate.topology;
 import io.quorate.problem.Finding;
 
 /** A risk in a valid topology, which is the layout of a cluster's nodes, racks and listeners. See {@link ClusterTopology#check()}. */
-public sealed interface TopologyFinding extends Finding permits QuorumFinding, DurabilityFinding, NodeFinding {
+public sealed interface TopologyFinding extends Finding permits ControllerFinding, DurabilityFinding, NodeFinding {
     /** The severity of a finding, from most to least severe. */
     enum Severity {
         /** Records or the cluster are at risk in ordinary operation. */

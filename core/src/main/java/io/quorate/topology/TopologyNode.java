@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopologyNode {
     private final int nodeId;
-    private final Set<NodeRole> roles;
+    private final Set<ProcessRole> roles;
     private final Optional<String> rack;
     private final Map<String, String> hosts;
     private final Map<String, Integer> ports;
@@ -53,7 +53,7 @@ public final class TopologyNode {
      * @return the builder
      */
     public static Builder broker(int nodeId) {
-        return new Builder(nodeId, EnumSet.of(NodeRole.BROKER));
+        return new Builder(nodeId, EnumSet.of(ProcessRole.BROKER));
     }
 
     /**
@@ -63,7 +63,7 @@ public final class TopologyNode {
      * @return the builder
      */
     public static Builder controller(int nodeId) {
-        return new Builder(nodeId, EnumSet.of(NodeRole.CONTROLLER));
+        return new Builder(nodeId, EnumSet.of(ProcessRole.CONTROLLER));
     }
 
     /**
@@ -73,7 +73,7 @@ public final class TopologyNode {
      * @return the builder
      */
     public static Builder combined(int nodeId) {
-        return new Builder(nodeId, EnumSet.allOf(NodeRole.class));
+        return new Builder(nodeId, EnumSet.allOf(ProcessRole.class));
     }
 
     /** {@return the node id} */
@@ -82,18 +82,18 @@ public final class TopologyNode {
     }
 
     /** {@return the node's roles: broker, controller or both} */
-    public Set<NodeRole> roles() {
+    public Set<ProcessRole> roles() {
         return roles;
     }
 
     /** {@return whether the node has the broker role} */
     public boolean isBroker() {
-        return roles.contains(NodeRole.BROKER);
+        return roles.contains(ProcessRole.BROKER);
     }
 
     /** {@return whether the node has the controller role} */
     public boolean isController() {
-        return roles.contains(NodeRole.CONTROLLER);
+        return roles.contains(ProcessRole.CONTROLLER);
     }
 
     /** {@return the node's rack, or empty if it has none} */
@@ -194,7 +194,7 @@ public final class TopologyNode {
     @CanIgnoreReturnValue
     public static final class Builder {
         private final int nodeId;
-        private final Set<NodeRole> roles;
+        private final Set<ProcessRole> roles;
         private Optional<String> rack = Optional.empty();
         private final Map<String, String> hosts = new TreeMap<>();
         private final Map<String, Integer> ports = new TreeMap<>();
@@ -204,7 +204,7 @@ public final class TopologyNode {
         private Optional<Uuid> directoryId = Optional.empty();
         private Origin origin = Origin.DECLARED;
 
-        private Builder(int nodeId, Set<NodeRole> roles) {
+        private Builder(int nodeId, Set<ProcessRole> roles) {
             if (nodeId < 0) {
                 throw new IllegalArgumentException("Node id " + nodeId + ": must be 0 or more");
             }

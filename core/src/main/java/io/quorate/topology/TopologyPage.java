@@ -87,7 +87,7 @@ final class TopologyPage {
         group.with(rect("node", x, y, RACK_WIDTH - 24, NODE_HEIGHT - 8));
         int stripeTop = y;
         int stripeHeight = (NODE_HEIGHT - 8) / node.roles().size();
-        for (NodeRole role : node.roles()) {
+        for (ProcessRole role : node.roles()) {
             group.with(rect(role.configValue(), x, stripeTop, 7, stripeHeight));
             stripeTop += stripeHeight;
         }

@@ -41,7 +41,7 @@ final class TopologyText {
     }
 
     static String roles(TopologyNode node) {
-        return node.roles().stream().map(NodeRole::configValue).collect(Collectors.joining("+"));
+        return node.roles().stream().map(ProcessRole::configValue).collect(Collectors.joining("+"));
     }
 
     static String summary(ClusterTopology topology) {

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The finding that the quorum survives the loss of a rack only if the controllers without a known rack are elsewhere.
  * {@link FailureTolerance} creates it. It is not a warning, because no change to a running cluster would clear it. It is not a
- * {@link QuorumFinding}, because a new subtype would break users' exhaustive switches over those.
+ * {@link ControllerFinding}, because a new subtype would break users' exhaustive switches over those.
  */
 record UnknownControllerRacks(List<Integer> nodeIds) implements NodeFinding {
     @Override

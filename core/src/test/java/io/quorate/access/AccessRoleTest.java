@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.backup.AccessBackup;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.acl.AclText;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.acl.AclBinding;

@@ -11,6 +11,7 @@ import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.apply.AccessResult;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.acl.AclText;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.result.Consent;

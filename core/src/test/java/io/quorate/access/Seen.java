@@ -5,6 +5,7 @@ import io.quorate.access.AccessState.WithoutAcls;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.acl.AclText;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -13,6 +13,7 @@ import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.acl.AclText;
 import io.quorate.policy.PolicyChanges;
 import io.quorate.policy.PolicyReport;
 import io.quorate.problem.Finding;

@@ -19,7 +19,7 @@ import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.testkit.security.Security;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;

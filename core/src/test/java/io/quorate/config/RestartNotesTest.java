@@ -3,12 +3,12 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.MinIsrReplay;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.topic.Risk;
 import java.time.Instant;
 import java.util.List;

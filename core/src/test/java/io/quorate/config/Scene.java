@@ -2,7 +2,6 @@
 package io.quorate.config;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
@@ -11,6 +10,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.problem.Reason;
 import io.quorate.topic.Risk;
 import java.time.Instant;

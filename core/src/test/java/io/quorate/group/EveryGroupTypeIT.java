@@ -10,7 +10,7 @@ import io.quorate.backup.plan.OffsetRestore;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.cluster.Observed;
 import io.quorate.health.group.GroupHealth;
-import io.quorate.health.group.GroupWindows;
+import io.quorate.health.group.internal.GroupWindows;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.TestCluster;

@@ -3,7 +3,7 @@ package io.quorate.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.access.AclText;
+import io.quorate.internal.acl.AclText;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,12 +3,12 @@ package io.quorate.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ElrImpact;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

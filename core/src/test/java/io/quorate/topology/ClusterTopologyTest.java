@@ -253,22 +253,22 @@ class ClusterTopologyTest {
 
     static Stream<Arguments> unwise() {
         return Stream.of(
-                Arguments.of(builder().combined(1), new QuorumFinding.TooFewControllers(1)),
-                Arguments.of(builder().combined(1, 2), new QuorumFinding.TooFewControllers(2)),
-                Arguments.of(builder().combined(1, 2, 3, 4), new QuorumFinding.EvenControllers(4)),
-                Arguments.of(builder().combined(1, 2, 3), new QuorumFinding.CombinedNodes(List.of(1, 2, 3))),
+                Arguments.of(builder().combined(1), new ControllerFinding.TooFewControllers(1)),
+                Arguments.of(builder().combined(1, 2), new ControllerFinding.TooFewControllers(2)),
+                Arguments.of(builder().combined(1, 2, 3, 4), new ControllerFinding.EvenControllers(4)),
+                Arguments.of(builder().combined(1, 2, 3), new ControllerFinding.CombinedNodes(List.of(1, 2, 3))),
                 Arguments.of(
                         builder().combined(1, 2).spreadOver("a").brokers(3), new NodeFinding.RackMissing(List.of(3))),
                 Arguments.of(
                         builder().controllers(1, 2, 3).brokers(4, 5, 6).spreadOver("a", "b"),
-                        new QuorumFinding.TwoRacks(List.of("a", "b"))),
+                        new ControllerFinding.TwoRacks(List.of("a", "b"))),
                 Arguments.of(
                         builder()
                                 .controllers(1, 2, 3)
                                 .spreadOver("a")
                                 .node(TopologyNode.broker(4).rack("b").build())
                                 .node(TopologyNode.broker(5).rack("c").build()),
-                        new QuorumFinding.ControllersInOneRack("a", 3, 3)),
+                        new ControllerFinding.ControllersInOneRack("a", 3, 3)),
                 Arguments.of(
                         builder().controllers(1, 2, 3).brokers(4, 5, 6).spreadOver("a", "b"),
                         new DurabilityFinding.WritesLostWithRack(2, 3, 2)),

@@ -47,7 +47,7 @@ public final class Floors {
         "io.quorate.access",
         "io.quorate.policy",
         "io.quorate.deploy..",
-        "io.quorate.health.group",
+        "io.quorate.health.group..",
         "io.quorate.backup.cutover",
         "io.quorate..plan..",
         "io.quorate..durability..",

@@ -11,7 +11,7 @@ import io.quorate.access.AccessState.WithoutAcls;
 import io.quorate.access.AccessStep;
 import io.quorate.access.Caller;
 import io.quorate.backup.AccessBackup;
-import io.quorate.backup.observe.SeenAccess;
+import io.quorate.backup.internal.observe.SeenAccess;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.acl.FirstAcls;

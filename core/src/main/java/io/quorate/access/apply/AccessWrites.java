@@ -7,7 +7,7 @@ import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
 import io.quorate.access.apply.AccessStepResult.Outcome;
 import io.quorate.backup.QuotaBackup;
-import io.quorate.backup.observe.SeenAccess;
+import io.quorate.backup.internal.observe.SeenAccess;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;

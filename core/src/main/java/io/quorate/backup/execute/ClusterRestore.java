@@ -2,7 +2,7 @@
 package io.quorate.backup.execute;
 
 import io.quorate.backup.ClusterBackup;
-import io.quorate.backup.observe.RestoreObserver;
+import io.quorate.backup.internal.observe.RestoreObserver;
 import io.quorate.backup.plan.RestoreItem;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;
@@ -151,7 +151,7 @@ public final class ClusterRestore {
                 : plan.options();
         Supplier<Function<RestoreStep, Recheck>> recheck = () -> recheck(plan, recheckOptions);
         Map<RestoreItem, RestoreStep> open = writesByItem(now);
-        Map<RestoreItem, StepResult> results = new LinkedHashMap<>();
+        Map<RestoreItem, RestoreStepResult> results = new LinkedHashMap<>();
         List<RestoreStep> todo = new ArrayList<>();
         for (RestoreStep step : plan.writes()) {
             if (step instanceof RestoreStep.CommitLogStarts) {
@@ -162,12 +162,12 @@ public final class ClusterRestore {
             if (rest != null) {
                 todo.add(rest);
             } else {
-                results.put(step.item(), new StepResult.AlreadyDone(step));
+                results.put(step.item(), new RestoreStepResult.AlreadyDone(step));
             }
         }
         Map<RestoreStep, Gap> refused =
                 writeAndCollectFailures(todo, WriteMode.VALIDATE_ONLY, unsure -> step -> Recheck.NOT_APPLIED);
-        refused.forEach((step, gap) -> results.put(step.item(), new StepResult.Failed(step, gap)));
+        refused.forEach((step, gap) -> results.put(step.item(), new RestoreStepResult.Failed(step, gap)));
         if (refused.isEmpty()) {
             for (RestoreSection section : RestoreSection.values()) {
                 List<RestoreStep> steps =
@@ -178,7 +178,8 @@ public final class ClusterRestore {
                 for (RestoreStep step : steps) {
                     Gap gap = failed.get(step);
                     results.put(
-                            step.item(), gap == null ? new StepResult.Done(step) : new StepResult.Failed(step, gap));
+                            step.item(),
+                            gap == null ? new RestoreStepResult.Done(step) : new RestoreStepResult.Failed(step, gap));
                 }
             }
             new LogStartWrites(plan, now)
@@ -247,9 +248,9 @@ public final class ClusterRestore {
     }
 
     /** Returns the results in the order of the plan, followed by those of log starts that groups have come to need since it was made. */
-    private static List<StepResult> results(RestorePlan plan, Map<RestoreItem, StepResult> known) {
-        Map<RestoreItem, StepResult> results = new LinkedHashMap<>();
-        plan.writes().forEach(step -> results.put(step.item(), new StepResult.NotTried(step)));
+    private static List<RestoreStepResult> results(RestorePlan plan, Map<RestoreItem, RestoreStepResult> known) {
+        Map<RestoreItem, RestoreStepResult> results = new LinkedHashMap<>();
+        plan.writes().forEach(step -> results.put(step.item(), new RestoreStepResult.NotTried(step)));
         results.putAll(known);
         return List.copyOf(results.values());
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.execute;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.RestoreItem;
 import io.quorate.backup.plan.RestorePlan;
@@ -16,6 +15,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.bugs.BlindPin;
 import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.config.EffectiveConfigs;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.problem.Reason;

@@ -47,7 +47,7 @@ final class LogStartWrites {
     }
 
     /** Leaves out the topics whose own step has failed, because their partitions may not exist, and returns a result for each group. */
-    List<StepResult> write(LogStartCommits commits, Collection<StepResult> otherResults) {
+    List<RestoreStepResult> write(LogStartCommits commits, Collection<RestoreStepResult> otherResults) {
         Set<RestoreItem> failed = otherResults.stream()
                 .filter(result -> !result.isSuccess())
                 .map(result -> result.step().item())
@@ -61,11 +61,11 @@ final class LogStartWrites {
         return commits.commit(partitions).stream().map(this::toResult).toList();
     }
 
-    private StepResult toResult(LogStartCommit commit) {
+    private RestoreStepResult toResult(LogStartCommit commit) {
         CommitLogStarts step = Objects.requireNonNull(stepsByGroup.get(commit.groupId()));
         if (commit.problem().isPresent()) {
             Reason problem = commit.problem().get();
-            return new StepResult.Failed(
+            return new RestoreStepResult.Failed(
                     step,
                     new Gap(
                             Gap.Category.FAILED,
@@ -75,12 +75,12 @@ final class LogStartWrites {
         }
         if (commit.committed().isEmpty()) {
             return commit.kept().size() == step.partitions().size()
-                    ? new StepResult.AlreadyDone(step)
-                    : new StepResult.NotTried(step);
+                    ? new RestoreStepResult.AlreadyDone(step)
+                    : new RestoreStepResult.NotTried(step);
         }
         Map<TopicPartition, LogRange> expired = new HashMap<>(step.expired());
         expired.keySet().retainAll(commit.committed().keySet());
-        return new StepResult.Done(
+        return new RestoreStepResult.Done(
                 new CommitLogStarts(step.group(), List.copyOf(commit.committed().keySet()), expired));
     }
 }

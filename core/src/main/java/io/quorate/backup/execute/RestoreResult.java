@@ -22,7 +22,7 @@ import java.util.List;
  * @param steps the result of each write step, in order
  * @param outdated the reasons why the plan no longer matches the target cluster; if there are any, nothing was written
  */
-public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Reason> outdated)
+public record RestoreResult(RestorePlan plan, List<RestoreStepResult> steps, List<Reason> outdated)
         implements OperationResult {
     /** Copies the lists. */
     public RestoreResult {
@@ -35,7 +35,7 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Reaso
      * return value. They are listed in {@link RestorePlan#steps()}.
      */
     public boolean isComplete() {
-        return outdated.isEmpty() && steps.stream().allMatch(StepResult::isSuccess);
+        return outdated.isEmpty() && steps.stream().allMatch(RestoreStepResult::isSuccess);
     }
 
     /**
@@ -47,7 +47,7 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Reaso
         StringBuilder text = new StringBuilder();
         Repeats.similar(outdatedTexts())
                 .forEach(reason -> text.append(Lines.terminated("the plan is stale: " + reason)));
-        Repeats.same(steps, result -> result.step().subject().text(), StepResult::describe)
+        Repeats.same(steps, result -> result.step().subject().text(), RestoreStepResult::describe)
                 .forEach(line -> text.append(Lines.terminated(line)));
         for (RestoreStep.Outcome left : List.of(RestoreStep.Outcome.REFUSED, RestoreStep.Outcome.NOT_POSSIBLE)) {
             Repeats.byKind(
@@ -94,10 +94,11 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Reaso
     @Override
     public List<Problem> problems() {
         // A step is not attempted because of a stale plan or another step's failure, which then explains it.
-        boolean isExplained = !outdated.isEmpty() || steps.stream().anyMatch(StepResult.Failed.class::isInstance);
+        boolean isExplained =
+                !outdated.isEmpty() || steps.stream().anyMatch(RestoreStepResult.Failed.class::isInstance);
         List<Problem> problems = new ArrayList<>(outdated);
         steps.stream()
-                .filter(step -> !(isExplained && step instanceof StepResult.NotTried))
+                .filter(step -> !(isExplained && step instanceof RestoreStepResult.NotTried))
                 .forEach(step -> problems.addAll(step.problems()));
         problems.addAll(plan.problems());
         return List.copyOf(problems);
@@ -109,7 +110,7 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Reaso
             return Changed.UNKNOWN;
         }
         return Changed.of(
-                steps.stream().filter(StepResult.Done.class::isInstance).count(), problems());
+                steps.stream().filter(RestoreStepResult.Done.class::isInstance).count(), problems());
     }
 
     @Override

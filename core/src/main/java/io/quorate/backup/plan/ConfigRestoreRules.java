@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
@@ -15,6 +14,7 @@ import io.quorate.internal.bugs.RetentionReset;
 import io.quorate.internal.bugs.StaleCordon;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
-import io.quorate.access.AclText;
 import io.quorate.group.CommittedOffset;
+import io.quorate.internal.acl.AclText;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;

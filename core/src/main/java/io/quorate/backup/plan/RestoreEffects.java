@@ -4,7 +4,6 @@ package io.quorate.backup.plan;
 import static io.quorate.backup.ConfigScope.BROKER;
 import static io.quorate.backup.ConfigScope.TOPIC;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.RestoreItem.OfConfigs;
@@ -14,6 +13,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ControllerElections;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.risk.ConfigRisk;
 import io.quorate.internal.risk.InheritedChange;

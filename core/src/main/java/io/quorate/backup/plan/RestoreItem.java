@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
-import io.quorate.access.AclText;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.internal.acl.AclText;
 import io.quorate.problem.Subject;
 import java.util.Map;
 import java.util.Optional;

@@ -72,16 +72,4 @@ public record GroupHealth(
                                 time -> JsonObject.of("atLeast", time.atLeast()).put("exact", time.exact())))
                 .put("members", members));
     }
-
-    static GroupHealth unknown(String groupId, String reason) {
-        return new GroupHealth(
-                groupId,
-                GroupStatus.UNKNOWN,
-                reason,
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                OptionalInt.empty(),
-                Optional.empty());
-    }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Determines whether consumer groups keep up, from consecutive polls. */
+/** Whether consumer groups keep up, as the health monitor reports it. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.health.group;

@@ -5,7 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.health.group.GroupHealth;
-import io.quorate.health.group.GroupWindows;
+import io.quorate.health.group.internal.GroupWindows;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.poll.BackgroundRead;
 import io.quorate.time.Time;

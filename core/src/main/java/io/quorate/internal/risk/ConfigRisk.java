@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.risk;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.EffectiveConfigs;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
-import io.quorate.access.AclText;
 import io.quorate.internal.acl.AclHosts;
+import io.quorate.internal.acl.AclText;
 import io.quorate.internal.acl.LikelyMistakes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,9 +3,9 @@ package io.quorate.backup.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.access.AclText;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.acl.AclText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

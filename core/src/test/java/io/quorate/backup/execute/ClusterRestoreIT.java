@@ -140,7 +140,7 @@ class ClusterRestoreIT {
         assertThat(restore.plan(saved, asItWas).writes()).isEmpty();
         assertThat(restore.apply(plan).steps())
                 .isNotEmpty()
-                .allSatisfy(step -> assertThat(step).isInstanceOf(StepResult.AlreadyDone.class));
+                .allSatisfy(step -> assertThat(step).isInstanceOf(RestoreStepResult.AlreadyDone.class));
     }
 
     @Test
@@ -276,7 +276,7 @@ class ClusterRestoreIT {
                 .singleElement()
                 .asString()
                 .contains("planned to create topic late", "expected 1 partition, found 2");
-        assertThat(result.steps()).allSatisfy(step -> assertThat(step).isInstanceOf(StepResult.NotTried.class));
+        assertThat(result.steps()).allSatisfy(step -> assertThat(step).isInstanceOf(RestoreStepResult.NotTried.class));
         assertThat(Live.get(live.admin().listTopics().names())).doesNotContain("later");
     }
 

@@ -7,7 +7,7 @@ import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
 import io.quorate.backup.OffsetBackup;
-import io.quorate.backup.observe.ClusterExport;
+import io.quorate.backup.internal.observe.ClusterExport;
 import io.quorate.backup.plan.OffsetRestore;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;

@@ -36,8 +36,8 @@ class StepResultTest {
                 .isEqualTo(OperationResult.Changed.NOTHING);
     }
 
-    private static StepResult failedCommit(Map<TopicPartition, CommittedOffset> commits, Exception error) {
+    private static RestoreStepResult failedCommit(Map<TopicPartition, CommittedOffset> commits, Exception error) {
         RestoreStep step = new RestoreStep.CommitOffsets("billing", commits, Map.of(), "Classic");
-        return new StepResult.Failed(step, AdminErrors.gap(step.subject(), error));
+        return new RestoreStepResult.Failed(step, AdminErrors.gap(step.subject(), error));
     }
 }

@@ -4,7 +4,6 @@ package io.quorate.backup.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
 import io.quorate.cluster.ClusterFeatures;
@@ -15,6 +14,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
@@ -16,6 +15,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;

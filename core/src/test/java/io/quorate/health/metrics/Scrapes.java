@@ -7,7 +7,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.health.monitor.HealthEvent;
 import io.quorate.health.monitor.HealthListener;
 import io.quorate.health.monitor.HealthSnapshot;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

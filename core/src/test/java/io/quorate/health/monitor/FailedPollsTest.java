@@ -4,8 +4,8 @@ package io.quorate.health.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.health.HealthPolicy;
-import io.quorate.time.ManualTime;
 import io.quorate.time.Time;
+import io.quorate.time.internal.ManualTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

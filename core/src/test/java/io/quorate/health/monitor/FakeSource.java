@@ -13,7 +13,7 @@ import io.quorate.cluster.TieredPartition;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.transaction.OpenTransaction;
-import io.quorate.health.group.LogEvidence;
+import io.quorate.health.group.internal.LogEvidence;
 import io.quorate.health.probe.ProbeReport;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;

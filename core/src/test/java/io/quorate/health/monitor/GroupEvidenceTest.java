@@ -13,7 +13,7 @@ import io.quorate.group.PartitionLag;
 import io.quorate.group.UncommittedLog;
 import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.GroupStatus;
-import io.quorate.health.group.GroupWindows;
+import io.quorate.health.group.internal.GroupWindows;
 import io.quorate.health.monitor.TailProofs.Content;
 import java.time.Duration;
 import java.time.Instant;

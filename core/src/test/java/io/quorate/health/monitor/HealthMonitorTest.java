@@ -14,7 +14,7 @@ import io.quorate.health.HealthPolicy;
 import io.quorate.health.HealthStatus;
 import io.quorate.health.probe.ProbeReport;
 import io.quorate.observe.Section;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

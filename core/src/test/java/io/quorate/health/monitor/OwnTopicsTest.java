@@ -19,7 +19,7 @@ import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.TopicReadiness;
 import io.quorate.problem.Subject;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

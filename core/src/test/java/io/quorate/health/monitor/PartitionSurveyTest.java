@@ -12,7 +12,7 @@ import io.quorate.health.HealthPolicy;
 import io.quorate.health.HealthSection;
 import io.quorate.health.HealthStatus;
 import io.quorate.internal.gap.StoredSubjects;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

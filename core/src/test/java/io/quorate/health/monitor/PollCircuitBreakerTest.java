@@ -4,7 +4,7 @@ package io.quorate.health.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.health.monitor.PollCircuitBreaker.Permission;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;

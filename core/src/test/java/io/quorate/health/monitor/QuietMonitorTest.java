@@ -11,7 +11,7 @@ import io.quorate.cluster.OngoingReassignment;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.HealthStatus;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

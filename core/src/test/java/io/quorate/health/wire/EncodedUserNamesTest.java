@@ -11,7 +11,7 @@ import io.quorate.access.ExistingAccess;
 import io.quorate.access.apply.AccessOperations;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.backup.AccessBackup;
-import io.quorate.backup.observe.SeenAccess;
+import io.quorate.backup.internal.observe.SeenAccess;
 import io.quorate.health.bench.WireCluster;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.result.OperationResult;

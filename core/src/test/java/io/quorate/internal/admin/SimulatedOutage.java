@@ -3,8 +3,8 @@ package io.quorate.internal.admin;
 
 import static java.time.Duration.ofMinutes;
 
-import io.quorate.time.ManualTime;
 import io.quorate.time.Time;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.quorate.internal.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

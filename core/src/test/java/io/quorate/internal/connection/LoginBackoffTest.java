@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.LoginWait;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

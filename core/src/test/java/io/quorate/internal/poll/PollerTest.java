@@ -4,7 +4,7 @@ package io.quorate.internal.poll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.resilience4j.core.IntervalFunction;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;

@@ -16,7 +16,7 @@ import io.quorate.result.OperationFailedException;
 import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTest;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;

@@ -10,7 +10,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicPolicies;

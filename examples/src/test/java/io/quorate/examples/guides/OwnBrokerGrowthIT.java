@@ -10,7 +10,7 @@ import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.testkit.link.internal.Links;
-import io.quorate.topology.QuorumFinding;
+import io.quorate.topology.ControllerFinding;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.RestartPolicy;
 import io.quorate.upgrade.plan.SafetyLevel;
@@ -168,7 +168,7 @@ class OwnBrokerGrowthIT extends GrowthFixture {
         if (broker.isKRaft()) {
             var topology = quorate.topology();
             assertThat(topology.nodes()).containsOnlyKeys(nodes);
-            assertThat(topology.check().stream().anyMatch(QuorumFinding.TooFewControllers.class::isInstance))
+            assertThat(topology.check().stream().anyMatch(ControllerFinding.TooFewControllers.class::isInstance))
                     .as("%s", topology.check())
                     .isEqualTo(nodes.length == 1);
         }

@@ -18,7 +18,7 @@ import io.quorate.testkit.cluster.Quorum;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
 import io.quorate.testkit.fault.Recovery;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.plan.UpgradeRequest;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ElrImpact;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

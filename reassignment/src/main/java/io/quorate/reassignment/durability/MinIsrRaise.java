@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
@@ -10,6 +9,7 @@ import io.quorate.internal.bugs.DroppedOverrides;
 import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Subject;
 import io.quorate.reassignment.durability.internal.DefaultMinIsr;

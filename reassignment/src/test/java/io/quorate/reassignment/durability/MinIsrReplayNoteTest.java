@@ -3,10 +3,10 @@ package io.quorate.reassignment.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.reassignment.plan.States;
 import java.util.List;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.TimeWindow;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;

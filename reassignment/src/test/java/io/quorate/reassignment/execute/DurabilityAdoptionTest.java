@@ -13,7 +13,7 @@ import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.steps.ReplicaSteps;
 import io.quorate.reassignment.plan.States;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
 import io.quorate.reassignment.journal.MemoryJournal;
 import io.quorate.reassignment.plan.States;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

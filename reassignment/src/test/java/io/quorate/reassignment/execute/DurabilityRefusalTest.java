@@ -34,7 +34,7 @@ import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityListener;
 import io.quorate.reassignment.progress.ReassignmentEvent;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -21,7 +21,7 @@ import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.result.OperationResult;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

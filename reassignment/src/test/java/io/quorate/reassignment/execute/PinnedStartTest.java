@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.internal.run.ClusterGateway;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;

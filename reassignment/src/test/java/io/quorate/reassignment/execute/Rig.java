@@ -11,7 +11,7 @@ import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.DataRate;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.States;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;

@@ -13,7 +13,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.DataRate;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

@@ -23,7 +23,7 @@ import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityListener;
 import io.quorate.result.OperationResult;
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

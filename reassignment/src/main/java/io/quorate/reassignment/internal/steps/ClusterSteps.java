@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.steps;
 
-import io.quorate.availability.ElrImpact;
 import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
@@ -10,6 +9,7 @@ import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.config.ElrImpact;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.Section;

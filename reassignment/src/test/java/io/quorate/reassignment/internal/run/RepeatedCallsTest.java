@@ -3,7 +3,7 @@ package io.quorate.reassignment.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.time.ManualTime;
+import io.quorate.time.internal.ManualTime;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan.internal.preflight;
 
-import io.quorate.access.AclText;
 import io.quorate.cluster.Broker;
+import io.quorate.internal.acl.AclText;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;

@@ -1,9 +1,0 @@
-/**
- * Reads a cluster for a backup or a restore.
- */
-@CheckReturnValue
-@NullMarked
-package io.quorate.backup.observe;
-
-import com.google.errorprone.annotations.CheckReturnValue;
-import org.jspecify.annotations.NullMarked;
