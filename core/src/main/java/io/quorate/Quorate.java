@@ -22,7 +22,6 @@ import io.quorate.health.HealthPolicy;
 import io.quorate.internal.connection.BrokerCertificates;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.context.FeatureContext;
-import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.TieredStorage;
@@ -38,7 +37,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -82,8 +80,8 @@ public final class Quorate implements AutoCloseable {
     private final AtomicBoolean closed;
 
     /** With client settings, this instance owns its {@code Admin}. */
-    Quorate(Builder builder, @Nullable Map<String, ?> settings) {
-        this.context = new FeatureContext(builder.admin, builder.callTimeout, builder.time, builder.assumeVisible);
+    Quorate(FeatureContext context, @Nullable Map<String, ?> settings) {
+        this.context = context;
         this.closed = new AtomicBoolean();
         this.records = settings == null ? null : new Records(context, settings, closed::get);
         this.claims = new Claims(context, settings);
@@ -199,25 +197,17 @@ public final class Quorate implements AutoCloseable {
         return connector().connect(bootstrapServers, commandConfig);
     }
 
-    /** {@return a builder on which you can set the call timeout or the clock before you connect} */
+    /** {@return a connector, on which you can set the call timeout or the clock before you connect} */
     public static QuorateConnector connector() {
         return new QuorateConnector();
     }
 
     /**
-     * {@return an instance that uses an existing client, with default settings}
+     * {@return an instance that uses an existing client, with default settings} For other settings, call {@link QuorateConnector#using}.
      * @param admin a client of the cluster; you close it when you are done
      */
     public static Quorate using(Admin admin) {
-        return builder(admin).build();
-    }
-
-    /**
-     * {@return a builder, to set timeouts or the clock}
-     * @param admin a client of the cluster; you close it when you are done
-     */
-    public static Builder builder(Admin admin) {
-        return new Builder(admin);
+        return connector().using(admin);
     }
 
     /**
@@ -452,7 +442,7 @@ public final class Quorate implements AutoCloseable {
         return context.callTimeout();
     }
 
-    /** {@return whether {@link Builder#assumeAllTopicsVisible()} was set} */
+    /** {@return whether {@link QuorateConnector#assumeAllTopicsVisible()} was set} */
     public boolean assumesAllTopicsVisible() {
         return context.assumesAllTopicsVisible();
     }
@@ -472,59 +462,6 @@ public final class Quorate implements AutoCloseable {
             closed.set(true);
             claims.close();
             context.admin().close(context.callTimeout());
-        }
-    }
-
-    /** Builds a {@link Quorate}. Not thread-safe. */
-    public static final class Builder {
-        private final Admin admin;
-        private Duration callTimeout = FeatureContext.DEFAULT_CALL_TIMEOUT;
-        private Time time = Time.system();
-        private boolean assumeVisible;
-
-        private Builder(Admin admin) {
-            this.admin = Objects.requireNonNull(admin, "admin");
-        }
-
-        /**
-         * Sets the timeout of a single call to the cluster. The default is 10 s, which is longer than a leader election.
-         *
-         * @param timeout the timeout; must be positive
-         * @return this builder
-         * @throws IllegalArgumentException if it is not positive
-         */
-        public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
-            return this;
-        }
-
-        /**
-         * Sets the clock, for tests. The default is {@link Time#system()}.
-         *
-         * @param clock the clock
-         * @return this builder
-         */
-        public Builder time(Time clock) {
-            this.time = Objects.requireNonNull(clock, "clock");
-            return this;
-        }
-
-        /**
-         * Tells Quorate to assume that the principal may describe every topic. Quorate cannot verify this permission if the principal lacks
-         * DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. By default, Quorate then refuses operations that
-         * could harm a topic that the principal cannot see. Even with this setting, Quorate refuses those operations if it finds evidence
-         * of a hidden topic.
-         *
-         * @return this builder
-         */
-        public Builder assumeAllTopicsVisible() {
-            this.assumeVisible = true;
-            return this;
-        }
-
-        /** {@return the new instance} */
-        public Quorate build() {
-            return new Quorate(this, null);
         }
     }
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a {@link Quorate} connection, with the options of {@link Quorate.Builder}. Not thread-safe.
+ * Creates a {@link Quorate} connection, with a timeout, a clock or an assumption other than the default. Not thread-safe.
  *
  * <pre>{@code
  * Quorate.connector().callTimeout(Duration.ofSeconds(30)).connect("kafka-1:9093", Path.of("client.properties"))
@@ -33,7 +33,7 @@ public final class QuorateConnector {
 
     /**
      * Sets the timeout of a single call to the cluster. Defaults to {@code default.api.timeout.ms} from the client settings. If that
-     * setting is absent, the default is 10 s or twice {@code request.timeout.ms}, whichever is longer.
+     * setting is absent, the default is 10 s or twice {@code request.timeout.ms}, whichever is longer. With {@link #using}, it is 10 s.
      *
      * @param timeout the timeout; must be positive
      * @return this connector
@@ -56,8 +56,10 @@ public final class QuorateConnector {
     }
 
     /**
-     * If Quorate cannot verify that the principal may describe every topic, this option makes Quorate assume that permission. See
-     * {@link Quorate.Builder#assumeAllTopicsVisible()}.
+     * Tells Quorate to assume that the principal may describe every topic. Quorate cannot verify this permission if the principal lacks
+     * DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. By default, Quorate then refuses operations that
+     * could harm a topic that the principal cannot see. Even with this setting, Quorate refuses those operations if it finds evidence
+     * of a hidden topic.
      *
      * @return this connector
      */
@@ -92,9 +94,7 @@ public final class QuorateConnector {
         Duration timeout = callTimeout == null ? clients.callTimeout(FeatureContext.DEFAULT_CALL_TIMEOUT) : callTimeout;
         Admin admin = ClientSettings.createOrThrowIllegalArgument(() -> clients.createAdmin("admin", timeout));
         try {
-            Quorate.Builder builder =
-                    Quorate.builder(admin).callTimeout(timeout).time(time);
-            return new Quorate(assumeVisible ? builder.assumeAllTopicsVisible() : builder, settings);
+            return new Quorate(new FeatureContext(admin, timeout, time, assumeVisible), settings);
         } catch (RuntimeException e) {
             admin.close(Duration.ZERO);
             throw e;
@@ -132,5 +132,16 @@ public final class QuorateConnector {
         Map<String, Object> settings = new HashMap<>(CommandConfig.read(commandConfig));
         settings.put(ClientSettings.BOOTSTRAP, requireNonNull(bootstrapServers, "bootstrapServers"));
         return connect(settings);
+    }
+
+    /**
+     * Uses an existing client, as {@link Quorate#using} does.
+     *
+     * @param admin a client of the cluster; you close it when you are done
+     * @return the instance
+     */
+    public Quorate using(Admin admin) {
+        Duration timeout = callTimeout == null ? FeatureContext.DEFAULT_CALL_TIMEOUT : callTimeout;
+        return new Quorate(new FeatureContext(admin, timeout, time, assumeVisible), null);
     }
 }

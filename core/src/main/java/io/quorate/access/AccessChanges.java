@@ -2,6 +2,8 @@
 package io.quorate.access;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import io.quorate.access.internal.AclIndex;
+import io.quorate.access.internal.QuotaEffect;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
@@ -30,6 +32,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.logging.Level;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 
@@ -188,10 +191,11 @@ public final class AccessChanges extends AbstractPlan {
      *
      * @param now the current access state
      * @param caller the principal that will apply the changes
-     * @return those steps and the reason; no steps if the caller keeps the permissions that it needs
+     * @return the reason for each such step; empty if the caller keeps the permissions that it needs
      */
-    public LockOut lockOut(AccessState now, Caller caller) {
-        return LockOut.of(now, steps, caller);
+    public Map<AccessStep, String> lockOut(AccessState now, Caller caller) {
+        LockOut found = LockOut.of(now, steps, caller);
+        return found.steps().stream().collect(Collectors.toUnmodifiableMap(step -> step, _ -> found.reason()));
     }
 
     /**
@@ -206,13 +210,13 @@ public final class AccessChanges extends AbstractPlan {
     public Map<AccessStep, Reason> waiting(AccessState before, Collection<AccessStep> done) {
         List<AclBinding> acls = before.access().acls().orElse(List.of());
         AclGuard guard = new AclGuard(AclGuard.after(acls, done), steps, basis, before.withoutAcls());
-        QuotaEffect effect = new QuotaEffect(before.access().quotas().orElse(List.of()), steps);
+        QuotaEffect effect = QuotaComparison.effectOf(before.access().quotas().orElse(List.of()), steps);
         Map<AccessStep, Reason> reasons = new HashMap<>();
         for (AccessStep step : steps) {
             if (!(step instanceof AccessStep.ChangeLimit limit)) {
                 guard.objection(step).ifPresent(reason -> reasons.put(step, reason));
             } else if (!basis.isGiven().test(new AccessConsent(QuotaComparison.subject(limit), Risk.AVAILABILITY))) {
-                effect.tightening(limit)
+                effect.tightening(limit.toQuotaChange())
                         .ifPresent(how -> reasons.put(
                                 step, Reason.outdated(step.subject(), "other quotas have changed: " + how)));
             }

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable and thread-safe.
  */
 public final class AccessPolicy {
-    private static final AccessPolicy NONE = builder().build();
 
     private final List<AccessGrant> grants;
     private final List<QuotaBackup> quotas;
@@ -40,11 +39,6 @@ public final class AccessPolicy {
         this.quotas = List.copyOf(builder.quotas);
         this.users = Collections.unmodifiableMap(new TreeMap<>(builder.users));
         this.owned = builder.owned;
-    }
-
-    /** {@return a policy that declares nothing} */
-    public static AccessPolicy none() {
-        return NONE;
     }
 
     /** {@return an empty builder} */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.access.internal.QuotaChange;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.internal.acl.AclText;
 import io.quorate.internal.text.Text;
@@ -65,6 +66,10 @@ public sealed interface AccessStep {
         /** Copies the entity. */
         public ChangeLimit {
             entity = Map.copyOf(entity);
+        }
+
+        QuotaChange toQuotaChange() {
+            return new QuotaChange(entity, key, from, to);
         }
 
         @Override

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import static io.quorate.access.AclIndex.ANYBODY;
+import static io.quorate.access.internal.AclIndex.ANYBODY;
 
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.access.AccessState.WithoutAcls;
+import io.quorate.access.internal.AclIndex;
+import io.quorate.access.internal.AclRules;
 import io.quorate.internal.acl.AclText;
 import io.quorate.topic.Ownership;
 import java.util.ArrayList;

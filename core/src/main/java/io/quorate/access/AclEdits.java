@@ -2,6 +2,8 @@
 package io.quorate.access;
 
 import io.quorate.access.AccessDrift.Kind;
+import io.quorate.access.internal.AclIndex;
+import io.quorate.access.internal.AclRules;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.acl.AclHosts;
 import io.quorate.internal.acl.AclText;

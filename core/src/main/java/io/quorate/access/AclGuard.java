@@ -4,6 +4,8 @@ package io.quorate.access;
 import io.quorate.access.AccessStep.ChangeLimit;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
+import io.quorate.access.internal.AclIndex;
+import io.quorate.access.internal.AclOrderRules;
 import io.quorate.internal.acl.AclText;
 import io.quorate.internal.acl.FirstAcls;
 import io.quorate.problem.Problem;
@@ -25,12 +27,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
  * {@link AccessChanges#waiting} before the writes.
  */
 final class AclGuard {
-    /** The target's ACLs that do not exist yet, or that brokers may never match. */
-    private final AclIndex missing;
-    /** The existing ACLs that are not in the target. */
-    private final AclIndex unwanted;
-
-    private final Set<AclBinding> ignored;
+    private final AclOrderRules order;
     private final Optional<OpenByDefault> openByDefault;
 
     /** For brokers that may allow everything on a resource without ACLs. The indexes ignore principals. */
@@ -49,10 +46,9 @@ final class AclGuard {
         List<AclBinding> absent = basis.target().stream()
                 .filter(acl -> !current.contains(acl) || basis.ignored().contains(acl))
                 .toList();
-        this.ignored = basis.ignored();
-        this.missing = new AclIndex(absent);
-        this.unwanted = new AclIndex(
-                current.stream().filter(acl -> !basis.target().contains(acl)).toList());
+        List<AclBinding> unwanted =
+                current.stream().filter(acl -> !basis.target().contains(acl)).toList();
+        this.order = new AclOrderRules(new AclIndex(absent), new AclIndex(unwanted), basis.ignored());
         if (without == AccessState.WithoutAcls.DENIED) {
             this.openByDefault = Optional.empty();
         } else {
@@ -94,33 +90,13 @@ final class AclGuard {
     }
 
     private Optional<Reason> objectionToCreating(AclBinding acl) {
-        Optional<Reason> reason = AclRules.allows(acl)
-                ? waitsFor("the DENY ACL that restricts it", missing, acl, false)
-                : Optional.empty();
-        return reason.or(() -> openByDefault.flatMap(brokers -> objectionToFirstAcl(acl, brokers)));
+        return order.objectionToCreating(acl)
+                .or(() -> openByDefault.flatMap(brokers -> objectionToFirstAcl(acl, brokers)));
     }
 
     private Optional<Reason> objectionToRemoving(AclBinding acl) {
-        Optional<Reason> reason = AclRules.allows(acl)
-                ? waitsFor("the ALLOW ACL that replaces it", missing, acl, true)
-                : waitsFor("the DENY ACL that replaces it", missing, acl, false)
-                        .or(() -> waitsFor("the removal of the ALLOW ACL that it restricts", unwanted, acl, true));
-        return reason.or(() -> openByDefault.flatMap(brokers -> objectionToRemovingLastAcl(acl.pattern(), brokers)));
-    }
-
-    /**
-     * Returns a reason to wait if {@code others} has an ALLOW ACL ({@code matchAllowAcls}) or a DENY ACL (otherwise) that overlaps the
-     * given ACL.
-     */
-    private Optional<Reason> waitsFor(String what, AclIndex others, AclBinding acl, boolean matchAllowAcls) {
-        return others.overlapping(acl)
-                .filter(other -> AclRules.allows(other) == matchAllowAcls)
-                .findFirst()
-                .map(other -> Reason.of(
-                        Problem.Kind.UNSAFE,
-                        new Subject.Acl(AclText.of(acl)),
-                        "it waits for " + what + ": " + AclText.of(other)
-                                + (ignored.contains(other) ? ", whose CIDR range brokers may never match" : "")));
+        return order.objectionToRemoving(acl)
+                .or(() -> openByDefault.flatMap(brokers -> objectionToRemovingLastAcl(acl.pattern(), brokers)));
     }
 
     private static Optional<Reason> objectionToFirstAcl(AclBinding acl, OpenByDefault brokers) {

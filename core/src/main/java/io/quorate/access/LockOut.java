@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import static io.quorate.access.AclIndex.ANYBODY;
+import static io.quorate.access.internal.AclIndex.ANYBODY;
 
 import io.quorate.access.AccessState.WithoutAcls;
 import io.quorate.access.AccessStep.ChangeLimit;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
+import io.quorate.access.internal.AclIndex;
+import io.quorate.access.internal.AclRules;
 import io.quorate.internal.text.NearestName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,15 +30,14 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param steps the offending steps; empty if there is no risk of lockout
  * @param reason the explanation; empty if there is no risk of lockout
  */
-public record LockOut(Set<AccessStep> steps, String reason) {
+record LockOut(Set<AccessStep> steps, String reason) {
     private static final Set<AclOperation> NEEDED = Set.of(
             AclOperation.DESCRIBE, AclOperation.ALTER, AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS);
 
     private static final LockOut NONE = new LockOut(Set.of(), "");
     private static final String ANY = "*";
 
-    /** Copies the steps. */
-    public LockOut {
+    LockOut {
         steps = Set.copyOf(steps);
     }
 

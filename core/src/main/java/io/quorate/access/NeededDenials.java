@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.access.internal.AclIndex;
+import io.quorate.access.internal.AclRules;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -3,6 +3,7 @@ package io.quorate.access;
 
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.access.AccessStep.ChangeLimit;
+import io.quorate.access.internal.QuotaEffect;
 import io.quorate.backup.QuotaBackup;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,14 +15,22 @@ import java.util.Optional;
 final class QuotaComparison {
     private QuotaComparison() {}
 
+    /** Prepares to judge the quota steps among these, in a cluster that has the given quotas. */
+    static QuotaEffect effectOf(List<QuotaBackup> seen, List<? extends AccessStep> steps) {
+        return new QuotaEffect(
+                seen,
+                steps.stream()
+                        .filter(ChangeLimit.class::isInstance)
+                        .map(ChangeLimit.class::cast)
+                        .map(ChangeLimit::toQuotaChange)
+                        .toList());
+    }
+
     static List<AccessDrift> drifts(AccessPolicy policy, List<QuotaBackup> seen) {
         List<ChangeLimit> differences = differences(policy, seen);
-        QuotaEffect effect = new QuotaEffect(
+        QuotaEffect effect = effectOf(
                 seen,
-                differences.stream()
-                        .filter(step -> problem(step).isEmpty())
-                        .map(AccessStep.class::cast)
-                        .toList());
+                differences.stream().filter(step -> problem(step).isEmpty()).toList());
         return differences.stream().map(step -> drift(step, effect)).toList();
     }
 
@@ -85,13 +94,13 @@ final class QuotaComparison {
         // it can change which entity's quota applies to that client.
         if (step.to().isEmpty()) {
             String remedy = "declare it, or remove it with consent";
-            return effect.tightening(step)
+            return effect.tightening(step.toQuotaChange())
                     .map(how -> drift(
                             step, Kind.UNDECLARED_HIGHER_LIMIT, remedy + " to UNKNOWN_OWNER and AVAILABILITY: " + how))
                     .orElseGet(() -> drift(step, Kind.UNDECLARED_LIMIT, remedy));
         }
         if (step.from().isEmpty()) {
-            return effect.tightening(step)
+            return effect.tightening(step.toQuotaChange())
                     .map(how -> drift(step, Kind.MISSING_LOWER_LIMIT, "set it with consent: " + how))
                     .orElseGet(() -> drift(step, Kind.MISSING_LIMIT, "set it"));
         }

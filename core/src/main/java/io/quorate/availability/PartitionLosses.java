@@ -14,8 +14,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Finds the partitions that stopping the nodes would leave offline or with too few in-sync replicas, for {@link RestartSafety} and
- * {@link FailureImpact}. A partition can spare {@code ISR size - max(min.insync.replicas + isrMargin, 1)} in-sync replicas at a time. Nodes
+ * Finds the partitions that stopping the nodes would leave offline or with too few in-sync replicas, for {@link RestartSafety}. A partition can spare {@code ISR size - max(min.insync.replicas + isrMargin, 1)} in-sync replicas at a time. Nodes
  * that are already down but still in the ISR count as lost. No object is allocated for a healthy partition, because there may be a million.
  *
  * @param nodes the nodes to be stopped

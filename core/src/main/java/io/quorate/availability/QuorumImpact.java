@@ -52,7 +52,13 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
         left = List.copyOf(left);
     }
 
-    static QuorumImpact of(ClusterState state, Set<Integer> nodes) {
+    /**
+     * {@return what stopping the nodes now would do to the metadata quorum}
+     *
+     * @param state the observed cluster state
+     * @param nodes the ids of the brokers and controllers that stop
+     */
+    public static QuorumImpact of(ClusterState state, Set<Integer> nodes) {
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         if (quorum == null || quorum.leadership().leaderId() < 0) {
             return new QuorumImpact(Outcome.UNKNOWN, List.of(), 0, 0);

@@ -313,7 +313,7 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Internal use only. This method is public because Quorate's runs need it. The method checks that the claims that were passed to
+     * Checks that the claims that were passed to
      * {@link #under} are still held. A run can thus detect the loss of a parent claim even while the run holds no claim of its own.
      *
      * @throws ClaimException if one of those claims is lost
@@ -322,7 +322,7 @@ public final class Claims implements AutoCloseable {
         new HeldClaim(null, "", parents, false).requireHeld();
     }
 
-    /** Internal use only. This enum is public because Quorate's runs need it. The enum says what a run is about to do with its nodes. */
+    /** What a run is about to do with its nodes. */
     public enum Work {
         /** Changes the nodes or their replicas. Conflicts with claims on the same nodes. */
         CHANGE,
@@ -335,7 +335,7 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Internal use only. This method is public because Quorate's runs need it. If claims are enabled, the method takes a run's claim.
+     * Takes the claim of a run. Unlike {@link #takeNodes}, it lets the run proceed if claims are not enabled.
      *
      * @param work what the run is about to do
      * @param nodeIds the ids of the affected nodes; empty for the whole cluster

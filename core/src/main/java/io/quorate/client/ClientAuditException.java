@@ -18,7 +18,7 @@ public final class ClientAuditException extends KafkaOperationException {
      *
      * @param report a report with errors
      */
-    public ClientAuditException(AuditReport report) {
+    ClientAuditException(AuditReport report) {
         super(
                 Lines.under(
                         "The " + report.role().lowerCase() + " configuration has errors: ",

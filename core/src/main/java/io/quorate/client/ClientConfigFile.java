@@ -153,7 +153,7 @@ public final class ClientConfigFile {
     }
 
     /** {@return whether the file configures a Spring Boot application, that is, it has keys that begin with {@code spring.kafka.}} */
-    public boolean isOfSpring() {
+    boolean isOfSpring() {
         return clients instanceof SpringClients;
     }
 

@@ -155,7 +155,7 @@ final class ClusterText {
                 .sum();
         long failed = all.stream().filter(dir -> dir.problem().isPresent()).count();
         long cordoned = all.stream().filter(LogDir::cordoned).count();
-        return all.size() + " on " + Text.count(byBroker.size(), "broker") + " with " + Bytes.describe(bytes)
+        return all.size() + " on " + Text.count(byBroker.size(), "broker") + " with " + Text.bytesWithOneDecimal(bytes)
                 + (failed == 0 ? "" : ", " + failed + " failed")
                 + (cordoned == 0 ? "" : ", " + cordoned + " cordoned");
     }

@@ -58,9 +58,10 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
     /** {@return a human-readable line with the upload backlog, and how much of it is past local retention} */
     public String describe() {
         return partition + ": " + Text.count(offsets.pending(), "offset") + " not uploaded ("
-                + backlog.map(known -> "about " + Bytes.describe(known.bytes())
+                + backlog.map(known -> "about " + Text.bytesWithOneDecimal(known.bytes())
                                 + (blocksRetention()
-                                        ? ", " + Bytes.describe(known.overdueBytes()) + " past local retention"
+                                        ? ", " + Text.bytesWithOneDecimal(known.overdueBytes())
+                                                + " past local retention"
                                         : ""))
                         .orElse("size unknown")
                 + ")";

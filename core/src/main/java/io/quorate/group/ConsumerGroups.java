@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.group.internal.UncommittedLog;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.context.FeatureContext;
@@ -16,10 +17,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
@@ -68,7 +67,6 @@ public final class ConsumerGroups {
     private final Predicate<String> groups;
     private final Predicate<String> readCommitted;
     private final @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
-    private final Function<String, OptionalInt> partitionCounts;
     private final boolean everyType;
     private final UnaryOperator<GroupObservation> selection;
     private final @Nullable Duration observeTimeout;
@@ -78,7 +76,6 @@ public final class ConsumerGroups {
         this.groups = builder.groups;
         this.readCommitted = builder.readCommitted;
         this.uncommittedLogListener = builder.uncommittedLogListener;
-        this.partitionCounts = builder.partitionCounts;
         this.everyType = builder.everyType;
         this.selection = builder.selection;
         this.observeTimeout = builder.observeTimeout;
@@ -89,7 +86,6 @@ public final class ConsumerGroups {
         this.groups = other.groups;
         this.readCommitted = other.readCommitted;
         this.uncommittedLogListener = other.uncommittedLogListener;
-        this.partitionCounts = other.partitionCounts;
         this.selection = other.selection;
         this.observeTimeout = other.observeTimeout;
         this.everyType = true;
@@ -176,15 +172,13 @@ public final class ConsumerGroups {
     }
 
     private SingleGroupReader singleGroupReader() {
-        return new SingleGroupReader(
-                calls, new GroupReader(calls, readCommitted, partitionCounts, selection, uncommittedLogListener));
+        return new SingleGroupReader(calls, new GroupReader(calls, readCommitted, selection, uncommittedLogListener));
     }
 
     private Observed<Map<String, ConsumerGroup>> observe(Collection<Topic> topics) {
         AdminCalls limited = observeTimeout == null ? calls : calls.within(observeTimeout);
         LeaderCalls leaders = limited.leaders(topics);
-        GroupReader groupReader =
-                new GroupReader(limited, readCommitted, partitionCounts, selection, uncommittedLogListener);
+        GroupReader groupReader = new GroupReader(limited, readCommitted, selection, uncommittedLogListener);
         Observed<Map<String, ListedGroup>> listed =
                 GroupReader.listConsumingGroups(limited, groups, everyType, leaders);
         return Observations.flatMap(listed, found -> groupReader.read(found, listed.gaps(), leaders));
@@ -225,8 +219,7 @@ public final class ConsumerGroups {
         private @Nullable Duration observeTimeout;
         private Predicate<String> groups = groupId -> true;
         private Predicate<String> readCommitted = groupId -> false;
-        private @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
-        private Function<String, OptionalInt> partitionCounts = topic -> OptionalInt.empty();
+        private final @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
         private boolean everyType;
         private UnaryOperator<GroupObservation> selection = group -> group;
 
@@ -236,6 +229,18 @@ public final class ConsumerGroups {
          * @param context the settings of the {@code Quorate}
          */
         public Builder(FeatureContext context) {
+            this(context, null);
+        }
+
+        /**
+         * For Quorate's own use. Call {@code ConsumerGroups.builder(admin)} instead.
+         *
+         * @param context the settings of the {@code Quorate}
+         * @param uncommittedLogListener gets the group id and the log of each partition in which that group has no committed offset, on the
+         *     thread that reads the groups. A log that cannot be read is left out
+         */
+        public Builder(FeatureContext context, @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener) {
+            this.uncommittedLogListener = uncommittedLogListener;
             this.admin = context.admin();
             this.callTimeout = context.callTimeout();
         }
@@ -288,18 +293,6 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Internal method that sets a listener for the logs of the partitions in which a group has no committed offset. It is public only
-         * because another Quorate package uses it. A log that cannot be read is left out.
-         *
-         * @param listener gets the group id and the log, on the thread that reads the groups
-         * @return this builder
-         */
-        public Builder uncommittedLogListener(BiConsumer<String, UncommittedLog> listener) {
-            this.uncommittedLogListener = Objects.requireNonNull(listener, "listener");
-            return this;
-        }
-
-        /**
          * Makes {@link ConsumerGroups#observe} include share and Streams groups. For a share group, the committed offset is its start
          * offset, and the lag is the lag that the brokers report from that offset. Both group types need kafka-clients 4.2 or later. With
          * an older client, each such group is reported as a failed read, that is, as a {@link io.quorate.cluster.Gap}. A group of a type
@@ -323,18 +316,6 @@ public final class ConsumerGroups {
         public Builder lagOfReaders(Set<String> topics) {
             Set<String> names = Set.copyOf(topics);
             this.selection = group -> group.withoutLagUnlessReaderOf(names);
-            return this;
-        }
-
-        /**
-         * Sets a source of partition counts, for example a recently observed cluster state. The reader need not describe a topic whose
-         * partition count is known. By default, every topic with committed offsets is described.
-         *
-         * @param known returns the partition count of a topic, or empty if it is unknown
-         * @return this builder
-         */
-        public Builder partitionCounts(Function<String, OptionalInt> known) {
-            this.partitionCounts = Objects.requireNonNull(known, "known");
             return this;
         }
 

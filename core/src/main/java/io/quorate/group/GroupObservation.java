@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.group.internal.UncommittedLog;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.problem.Subject;

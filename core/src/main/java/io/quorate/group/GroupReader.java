@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.group.internal.UncommittedLog;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
@@ -17,12 +18,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -45,21 +44,18 @@ final class GroupReader {
     private final AdminCalls calls;
     private final Predicate<String> readCommitted;
 
-    private final Function<String, OptionalInt> partitionCounts;
     private final UnaryOperator<GroupObservation> selection;
     private final @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
 
     GroupReader(
             AdminCalls calls,
             Predicate<String> readCommitted,
-            Function<String, OptionalInt> partitionCounts,
             UnaryOperator<GroupObservation> selection,
             @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener) {
         this.uncommittedLogListener = uncommittedLogListener;
         this.selection = selection;
         this.calls = calls;
         this.readCommitted = readCommitted;
-        this.partitionCounts = partitionCounts;
     }
 
     /**
@@ -97,7 +93,7 @@ final class GroupReader {
         for (GroupObservation group : observed) {
             group.commits().orElse(Map.of()).keySet().forEach(partition -> committedTopics.add(partition.topic()));
         }
-        PartitionCounts counts = PartitionCounts.ask(leaders, committedTopics, partitionCounts);
+        PartitionCounts counts = PartitionCounts.ask(leaders, committedTopics);
         Map<IsolationLevel, LogRanges> ends = askForLogRanges(observed, counts, leaders);
 
         List<Gap> gaps = new ArrayList<>(listingGaps);

@@ -10,9 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -21,18 +19,11 @@ import org.apache.kafka.common.TopicPartition;
  */
 record PartitionCounts(Map<String, Integer> counts, List<Gap> gaps) {
 
-    /** Takes each count from {@code known} if it is there, and asks the brokers for the rest. */
-    static PartitionCounts ask(LeaderCalls leaders, Set<String> topics, Function<String, OptionalInt> known) {
-        Map<String, Integer> counts = new HashMap<>();
-        Set<String> unknown = new HashSet<>();
-        for (String topic : topics) {
-            known.apply(topic).ifPresentOrElse(count -> counts.put(topic, count), () -> unknown.add(topic));
-        }
-        Observed<Map<String, Integer>> described = leaders.partitionCounts(unknown);
-        counts.putAll(described.orElse(Map.of()));
+    static PartitionCounts ask(LeaderCalls leaders, Set<String> topics) {
+        Observed<Map<String, Integer>> described = leaders.partitionCounts(topics);
         List<Gap> gaps = new ArrayList<>(described.gaps());
         gaps.removeIf(gap -> gap.category() == Gap.Category.VANISHED);
-        return new PartitionCounts(counts, gaps);
+        return new PartitionCounts(described.orElse(Map.of()), gaps);
     }
 
     /** The partitions of the same topics that are not among these. */

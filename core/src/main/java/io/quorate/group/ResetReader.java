@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -176,9 +175,7 @@ final class ResetReader {
     Rereading readAgain(List<ResetPlan> plans) {
         LeaderCalls leaders = calls.leaders(List.of());
         PartitionCounts counts = PartitionCounts.ask(
-                leaders,
-                partitions(plans).stream().map(TopicPartition::topic).collect(Collectors.toSet()),
-                topic -> OptionalInt.empty());
+                leaders, partitions(plans).stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         Set<TopicPartition> all = partitionsToCheck(plans, counts);
         LogRanges ends = LogRanges.ask(leaders, all);
         var shared = ranges(ends, all);
@@ -306,8 +303,7 @@ final class ResetReader {
             return Set.of();
         }
         Set<String> topics = toReset.stream().map(TopicPartition::topic).collect(Collectors.toSet());
-        return PartitionCounts.ask(leaders, topics, topic -> OptionalInt.empty())
-                .otherPartitionsOfSameTopics(toReset);
+        return PartitionCounts.ask(leaders, topics).otherPartitionsOfSameTopics(toReset);
     }
 
     private Set<TopicPartition> partitionsToReset(

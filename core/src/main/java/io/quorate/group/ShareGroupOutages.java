@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -37,7 +36,7 @@ record ShareGroupOutages(AdminCalls calls, LeaderCalls leaders) {
         }
         // All topics are needed, because nothing else names a topic whose partitions are all offline.
         Observed<Set<String>> names = calls.topics().listNames().observed("topics");
-        PartitionCounts topics = PartitionCounts.ask(leaders, names.orElse(Set.of()), topic -> OptionalInt.empty());
+        PartitionCounts topics = PartitionCounts.ask(leaders, names.orElse(Set.of()));
         List<TopicPartition> offline = topics.counts().keySet().stream()
                 .flatMap(topic ->
                         leaders.offlinePartitions(topic).stream().map(index -> new TopicPartition(topic, index)))

@@ -18,7 +18,7 @@ public enum HealthStatus {
      * @param other the status to compare with
      * @return this one or {@code other}
      */
-    public HealthStatus worse(HealthStatus other) {
+    HealthStatus worse(HealthStatus other) {
         return compareTo(other) >= 0 ? this : other;
     }
 }

@@ -39,7 +39,7 @@ public final class PlanChangedException extends KafkaOperationException {
      * @param changes a description of each difference
      * @throws PlanChangedException if {@code changes} is not empty
      */
-    public static void throwIfAny(List<String> changes) {
+    static void throwIfAny(List<String> changes) {
         if (!changes.isEmpty()) {
             throw new PlanChangedException(changes);
         }

@@ -31,10 +31,8 @@ class AvailabilityOutputTest {
                         "\n\n",
                         degraded.describe(),
                         RestartSafety.check(degraded, Set.of(1, 2)).describe(),
-                        FailureImpact.of(degraded, Set.of(1)).describe(),
                         unreadable.describe(),
-                        RestartSafety.check(unreadable, Set.of(9)).describe(),
-                        FailureImpact.of(unreadable, Set.of(1, 2)).describe()));
+                        RestartSafety.check(unreadable, Set.of(9)).describe()));
     }
 
     @Test

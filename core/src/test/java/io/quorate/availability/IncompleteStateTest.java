@@ -21,7 +21,6 @@ class IncompleteStateTest {
     void hiddenTopicsBlockEveryDecisionAboutABrokerAndCannotBeAcknowledged() {
         ClusterState state = state(Clusters.hidden().acknowledged());
         assertThat(RestartSafety.check(state, Set.of(2)).describe()).contains("Unsafe", "ledger", "Grant DESCRIBE");
-        assertThat(FailureImpact.of(state, Set.of(2)).isHarmless()).isFalse();
         assertThat(ElrImpact.ofBrokers(state).describe()).contains("ledger").doesNotContain("wait until");
         assertThat(state.describe()).contains("partial", "ledger");
     }

@@ -75,8 +75,7 @@ class MisconfiguredVotersTest {
         assertThat(quorum.replacedVoters()).isEmpty();
         assertThat(quorum.notCaughtUp(QuorumImpact.TOLERANCE)).noneMatch(text -> text.contains("remove-controller"));
         assertThat(findings(quorum)).containsExactly(new QuorumFinding.SharedId(List.of(2)));
-        assertThat(FailureImpact.of(state(quorum), Set.of(2)).quorum().outcome())
-                .isEqualTo(QuorumImpact.Outcome.KEPT);
+        assertThat(QuorumImpact.of(state(quorum), Set.of(2)).outcome()).isEqualTo(QuorumImpact.Outcome.KEPT);
     }
 
     @Test

@@ -340,7 +340,7 @@ class RestartSafetyTest {
 
         assertThat(RestartSafety.check(isolated, Set.of(12)).isSafe()).isTrue();
         assertThat(RestartSafety.check(isolated, Set.of(12, 13)).isSafe()).isFalse();
-        assertThat(FailureImpact.of(isolated, Set.of(1)).quorum().outcome()).isEqualTo(QuorumImpact.Outcome.UNTOUCHED);
+        assertThat(QuorumImpact.of(isolated, Set.of(1)).outcome()).isEqualTo(QuorumImpact.Outcome.UNTOUCHED);
     }
 
     @Test

@@ -45,8 +45,10 @@ class CordonedElectionIT {
                 Live live = new Live(cluster)) {
             loseCordonedBrokerFour(cluster, live);
             Admin admin = cluster.admin();
-            Elections elections =
-                    Quorate.builder(admin).callTimeout(Live.LONG_ENOUGH).build().elections();
+            Elections elections = Quorate.connector()
+                    .callTimeout(Live.LONG_ENOUGH)
+                    .using(admin)
+                    .elections();
             Map<TopicPartition, Integer> third = Map.of(first("by-name"), 3);
 
             ElectionPlan blocked = Live.until(
@@ -54,9 +56,9 @@ class CordonedElectionIT {
             assertThat(blocked.choices()).isEmpty();
             assertThat(blocked.describe()).contains("broker 4, which is cordoned", "unregister it", "name broker 2");
 
-            Elections withoutCreate = Quorate.builder(denyingCreation(admin))
+            Elections withoutCreate = Quorate.connector()
                     .callTimeout(Live.LONG_ENOUGH)
-                    .build()
+                    .using(denyingCreation(admin))
                     .elections();
             ElectionPlan blind = withoutCreate.planUnclean(third);
             assertThat(blind.unverified()).map(gap -> gap.subject().text()).contains("cordon of broker 4");

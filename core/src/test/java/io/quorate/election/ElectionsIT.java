@@ -267,7 +267,7 @@ class ElectionsIT {
     }
 
     private static Elections elections() {
-        return Quorate.builder(admin()).callTimeout(Live.LONG_ENOUGH).build().elections();
+        return Quorate.connector().callTimeout(Live.LONG_ENOUGH).using(admin()).elections();
     }
 
     /** Elections on a client whose method fails for the calls with these numbers, counted from 1. */
@@ -293,7 +293,7 @@ class ElectionsIT {
                         throw Objects.requireNonNull(e.getCause());
                     }
                 });
-        return Quorate.builder(admin).callTimeout(Live.LONG_ENOUGH).build().elections();
+        return Quorate.connector().callTimeout(Live.LONG_ENOUGH).using(admin).elections();
     }
 
     private static ElectionPlan plan(String topic) {

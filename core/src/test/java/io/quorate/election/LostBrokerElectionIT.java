@@ -48,8 +48,10 @@ class LostBrokerElectionIT {
                 Live live = new Live(cluster)) {
             loseBrokerFour(cluster, live);
             Admin admin = cluster.admin();
-            Elections elections =
-                    Quorate.builder(admin).callTimeout(Live.LONG_ENOUGH).build().elections();
+            Elections elections = Quorate.connector()
+                    .callTimeout(Live.LONG_ENOUGH)
+                    .using(admin)
+                    .elections();
 
             ElectionPlan plan = Live.until(
                     () -> elections.planUnclean(Set.of(first("trimmed"))),

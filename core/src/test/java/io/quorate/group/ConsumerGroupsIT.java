@@ -7,7 +7,8 @@ import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
-import io.quorate.backup.cutover.SeenLog;
+import io.quorate.backup.cutover.Evidence;
+import io.quorate.backup.cutover.internal.SeenLog;
 import io.quorate.backup.cutover.observe.CutoverObserver;
 import io.quorate.client.AuditReport;
 import io.quorate.client.ClientAudit;
@@ -396,8 +397,8 @@ class ConsumerGroupsIT {
                 .observe();
 
         TopicPartition partition = new TopicPartition("moved", 0);
-        SeenLog log =
-                Objects.requireNonNull(seen.logs().partitions().orElse(Map.of()).get(partition));
+        SeenLog log = Objects.requireNonNull(
+                Evidence.of(seen).logs().partitions().orElse(Map.of()).get(partition));
         ConsumerGroup group =
                 Objects.requireNonNull(seen.groups().orElse(Map.of()).get("moved"));
         assertThat(group.partitions().orElse(Map.of()).values())

@@ -206,9 +206,9 @@ abstract class GroupChangesCases {
                     }
                     return method.invoke(cluster.admin(), arguments);
                 });
-        GroupChanges groups = Quorate.builder(admin)
+        GroupChanges groups = Quorate.connector()
                 .callTimeout(Duration.ofMinutes(1))
-                .build()
+                .using(admin)
                 .groupChanges();
 
         try {

@@ -49,9 +49,9 @@ class ManyGroupsIT {
                 .hasSize(MANY)
                 .allSatisfy((id, group) -> assertThat(group.lag()).hasValue(new LagSum(0, 0, 0, 0, 0)));
 
-        List<Gap> left = Quorate.builder(cluster.admin())
+        List<Gap> left = Quorate.connector()
                 .callTimeout(Duration.ofSeconds(60))
-                .build()
+                .using(cluster.admin())
                 .groupChanges()
                 .deleteGroups(seen.value().orElseThrow().keySet());
         assertThat(left).isEmpty();

@@ -41,7 +41,7 @@ final class Looks implements AutoCloseable {
         config.put("request.timeout.ms", (int) CALL.toMillis());
         config.put("default.api.timeout.ms", (int) CALL.toMillis());
         admin = Admin.create(config);
-        quorate = Quorate.builder(admin).callTimeout(CALL).build();
+        quorate = Quorate.connector().callTimeout(CALL).using(admin);
         // The disk of the machine that the test runs on is not its subject.
         HealthPolicy.Builder policy =
                 HealthPolicy.builder().expectedBrokers(Set.of(1, 2, 3)).usable(0, 0);

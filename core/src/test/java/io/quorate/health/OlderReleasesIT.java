@@ -132,9 +132,9 @@ class OlderReleasesIT {
         if (ignoring.length > 0) {
             policy.ignoring(ignoring);
         }
-        return Quorate.builder(live.admin())
+        return Quorate.connector()
                 .callTimeout(Duration.ofSeconds(2))
-                .build()
+                .using(live.admin())
                 .health(policy.build());
     }
 

@@ -3,7 +3,6 @@ package io.quorate.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.availability.FailureImpact;
 import io.quorate.availability.QuorumImpact;
 import io.quorate.availability.RestartSafety;
 import io.quorate.client.AdminPreset;
@@ -143,8 +142,7 @@ class ControllersIT {
                 live.await(Live.offline(first).and(ClusterConditions.quorumVoters(Set.of(leader, survivor))));
         assertThat(Live.partition(fenced, "orders").isr()).doesNotContain(first);
         assertThat(RestartSafety.check(fenced, Set.of(survivor)).isSafe()).isFalse();
-        assertThat(FailureImpact.of(fenced, Set.of(survivor)).quorum().outcome())
-                .isEqualTo(QuorumImpact.Outcome.LOST);
+        assertThat(QuorumImpact.of(fenced, Set.of(survivor)).outcome()).isEqualTo(QuorumImpact.Outcome.LOST);
 
         cluster.kill(leader);
         ClusterCondition quorumLost =
@@ -159,7 +157,6 @@ class ControllersIT {
         assertThat(frozen.reassignments().value()).isEmpty();
         assertThat(List.of(1, 2, 3))
                 .noneMatch(id -> RestartSafety.check(frozen, Set.of(id)).isSafe());
-        assertThat(FailureImpact.of(frozen, Set.of(first)).isHarmless()).isFalse();
         assertThat(ClusterConditions.quorumVoters(Set.of(survivor)).missing(frozen))
                 .isNotEmpty();
     }

@@ -4,9 +4,11 @@ package io.quorate.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.availability.FailureImpact;
+import io.quorate.availability.Foretold;
+import io.quorate.availability.QuorumImpact;
 import io.quorate.availability.RestartSafety;
 import io.quorate.availability.UnsafeReason;
+import io.quorate.availability.Verdict;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
@@ -76,20 +78,20 @@ class DeadBrokersIT {
         live.topic("rf2", List.of(List.of(1, 2), List.of(2, 3), List.of(3, 1)), Live.minIsr(2));
         live.topic("rf3", List.of(List.of(1, 2, 3), List.of(3, 2, 1)), Live.minIsr(2));
         ClusterState healthy = live.await(Live.settled("rf1", "rf2", "rf3"));
-        FailureImpact one = FailureImpact.of(healthy, Set.of(3));
-        FailureImpact two = FailureImpact.of(healthy, Set.of(2, 3));
+        Verdict one = RestartSafety.check(healthy, Set.of(3));
+        Verdict two = RestartSafety.check(healthy, Set.of(2, 3));
 
         cluster.kill(3);
         ClusterState withoutOne = live.await(Live.offline(3));
         cluster.kill(2);
         ClusterState withoutTwo = live.await(Live.offline(2));
 
-        assertThat(one.offline()).isEqualTo(offline(withoutOne)).isNotEmpty();
-        assertThat(one.underMinIsr()).isEqualTo(underMinIsr(withoutOne)).isNotEmpty();
-        assertThat(two.offline()).isEqualTo(offline(withoutTwo)).hasSize(3);
-        assertThat(two.underMinIsr()).isEqualTo(underMinIsr(withoutTwo)).hasSize(4);
-        assertThat(one.quorum().isKept()).isTrue();
-        assertThat(two.quorum().isKept()).isTrue();
+        assertThat(Foretold.offline(one)).isEqualTo(offline(withoutOne)).isNotEmpty();
+        assertThat(Foretold.underMinIsr(one)).isEqualTo(underMinIsr(withoutOne)).isNotEmpty();
+        assertThat(Foretold.offline(two)).isEqualTo(offline(withoutTwo)).hasSize(3);
+        assertThat(Foretold.underMinIsr(two)).isEqualTo(underMinIsr(withoutTwo)).hasSize(4);
+        assertThat(QuorumImpact.of(healthy, Set.of(3)).isKept()).isTrue();
+        assertThat(QuorumImpact.of(healthy, Set.of(2, 3)).isKept()).isTrue();
     }
 
     @Test
@@ -187,7 +189,8 @@ class DeadBrokersIT {
         assertThatThrownBy(() -> live.produce("strict", 1, Duration.ofSeconds(3)))
                 .as("NotEnoughReplicas is told only if that answer comes when the time is over")
                 .isInstanceOfAny(TimeoutException.class, NotEnoughReplicasException.class);
-        assertThat(FailureImpact.of(full, Set.of(3)).underMinIsr()).containsExactly(new TopicPartition("strict", 0));
+        assertThat(Foretold.underMinIsr(RestartSafety.check(full, Set.of(3))))
+                .containsExactly(new TopicPartition("strict", 0));
     }
 
     @Test

@@ -111,9 +111,9 @@ class LiveClusterIT {
             nobody = socket.getLocalPort();
         }
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + nobody))) {
-            ClusterHealth health = Quorate.builder(admin)
+            ClusterHealth health = Quorate.connector()
                     .callTimeout(Duration.ofSeconds(1))
-                    .build()
+                    .using(admin)
                     .health();
 
             assertThat(health.status()).isEqualTo(HealthStatus.CRITICAL);

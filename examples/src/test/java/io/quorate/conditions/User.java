@@ -2,6 +2,7 @@
 package io.quorate.conditions;
 
 import io.quorate.Quorate;
+import io.quorate.QuorateConnector;
 import io.quorate.backup.plan.OffsetRestore;
 import io.quorate.health.HealthPolicy;
 import io.quorate.internal.context.FeatureContext;
@@ -36,8 +37,8 @@ final class User implements AutoCloseable {
     }
 
     Quorate quorate() {
-        Quorate.Builder builder = Quorate.builder(admin).callTimeout(TIMEOUT);
-        return (acknowledgesVisibility ? builder.assumeAllTopicsVisible() : builder).build();
+        QuorateConnector connector = Quorate.connector().callTimeout(TIMEOUT);
+        return (acknowledgesVisibility ? connector.assumeAllTopicsVisible() : connector).using(admin);
     }
 
     /** What {@code Quorate.records()} returns, with the client that a condition may have replaced. */

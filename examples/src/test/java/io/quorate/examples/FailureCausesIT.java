@@ -110,9 +110,7 @@ class FailureCausesIT {
                 300,
                 "default.api.timeout.ms",
                 300);
-        away = Quorate.builder(Admin.create(plain))
-                .callTimeout(Duration.ofMillis(300))
-                .build();
+        away = Quorate.connector().callTimeout(Duration.ofMillis(300)).using(Admin.create(plain));
         root.topicOperations().create(new NewTopic("orders", 2, (short) 1));
         root.records().send("orders", "k", "v").requireSuccess();
         Map<String, Object> config = new HashMap<>(KAFKA.cluster().clientConfig());

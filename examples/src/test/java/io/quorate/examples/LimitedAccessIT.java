@@ -194,7 +194,7 @@ class LimitedAccessIT {
     @Test
     void aBrokerWithAHiddenReplicaIsNotSafeToStopEvenIfAcknowledged() {
         try (Admin admin = as("ops")) {
-            Quorate quorate = Quorate.builder(admin).assumeAllTopicsVisible().build();
+            Quorate quorate = Quorate.connector().assumeAllTopicsVisible().using(admin);
             assertThat(RestartSafety.check(quorate.observe(), Set.of(2)).describe())
                     .contains("Unsafe", "bank.ledger");
             assertThat(quorate.health().describe()).startsWith("UNKNOWN").contains("bank.ledger");
@@ -211,9 +211,8 @@ class LimitedAccessIT {
                 .build();
         try (Admin admin = as("reader")) {
             for (boolean isAssumed : List.of(false, true)) {
-                Quorate quorate = isAssumed
-                        ? Quorate.builder(admin).assumeAllTopicsVisible().build()
-                        : Quorate.using(admin);
+                Quorate quorate =
+                        isAssumed ? Quorate.connector().assumeAllTopicsVisible().using(admin) : Quorate.using(admin);
 
                 assertThat(quorate.topics()
                                 .observe(everyTopic)

@@ -72,7 +72,7 @@ class ModularApplicationIT {
                 public static void main(String[] args) {
                     // Port 1 of this machine: nobody answers, and the verdict says so.
                     try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:1"))) {
-                        Quorate quorate = Quorate.builder(admin).callTimeout(Duration.ofSeconds(1)).build();
+                        Quorate quorate = Quorate.connector().callTimeout(Duration.ofSeconds(1)).using(admin);
                         System.out.println(quorate.health().findingIds());
                         System.out.println(Reassignments.of(quorate) != null && ReleaseTable.builtIn() != null);
                         System.out.println(Quorate.using(admin).topics().plan(twoReplicas(), Mode.REASSIGN).describe());

@@ -232,7 +232,7 @@ class OutcomesIT {
         List<Plan> filed =
                 changes.stream().map(change -> change.plan().apply(root)).toList();
         Quorate impatient =
-                Quorate.builder(admin).callTimeout(Duration.ofMillis(500)).build();
+                Quorate.connector().callTimeout(Duration.ofMillis(500)).using(admin);
         cluster.kill(1);
 
         List<Callable<Integer>> calls = new ArrayList<>();

@@ -2,6 +2,7 @@
 package io.quorate.reassignment;
 
 import io.quorate.Quorate;
+import io.quorate.QuorateConnector;
 import io.quorate.claim.Claims;
 import io.quorate.cluster.ClusterState;
 import io.quorate.error.StillRunningException;
@@ -70,11 +71,10 @@ public final class TopicReplicas implements TopicReassigner {
 
     @Override
     public TopicReassignment start(Request request, Claims claims) {
-        Quorate.Builder connection = Quorate.builder(request.admin())
-                .callTimeout(request.callTimeout())
-                .time(request.time());
+        QuorateConnector connection =
+                Quorate.connector().callTimeout(request.callTimeout()).time(request.time());
         Quorate quorate = (request.assumesAllTopicsVisible() ? connection.assumeAllTopicsVisible() : connection)
-                .build()
+                .using(request.admin())
                 .withClaims(own -> claims);
         ReassignmentExecutor.Builder executor = ReassignmentExecutor.builder(quorate);
         request.bytesPerSecond().ifPresent(rate -> executor.throttle(DataRate.ofBytesPerSecond(rate)));

@@ -161,8 +161,7 @@ abstract class ReassignmentsCases {
         create("rival", 0, List.of(List.of(1)));
         Clock clock = new Clock();
         CompletableFuture<Void> held = new CompletableFuture<>();
-        Reassignments plain =
-                Reassignments.of(Quorate.builder(admin()).time(clock).build());
+        Reassignments plain = Reassignments.of(Quorate.connector().time(clock).using(admin()));
         Reassignments moves = plain.throttle(DataRate.ofMegabytesPerSecond(2))
                 .window(night())
                 .limits(AdmissionLimits.builder().oneTopicAtATime().build())
@@ -266,8 +265,7 @@ abstract class ReassignmentsCases {
         CompletableFuture<Void> held = new CompletableFuture<>();
         CompletableFuture<Void> started = new CompletableFuture<>();
         CompletableFuture<Void> checked = new CompletableFuture<>();
-        Reassignments moves = Reassignments.of(
-                        Quorate.builder(admin()).time(clock).build())
+        Reassignments moves = Reassignments.of(Quorate.connector().time(clock).using(admin()))
                 .throttle(FAST)
                 .journal(FileJournal.in(journal))
                 .window(night())
@@ -303,8 +301,7 @@ abstract class ReassignmentsCases {
         create("long", 200, List.of(List.of(1)));
         List<ReassignmentEvent> events = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> partly = new CompletableFuture<>();
-        Quorate quorate =
-                Quorate.builder(admin()).callTimeout(Duration.ofSeconds(4)).build();
+        Quorate quorate = Quorate.connector().callTimeout(Duration.ofSeconds(4)).using(admin());
         ReassignmentPlan plan = Reassignments.of(quorate)
                 .plan(ReassignmentGoal.explicitTarget(TargetReplicas.of("long", 0, List.of(1, 3))));
         ReassignmentExecutor executor = ReassignmentExecutor.builder(quorate)

@@ -9,7 +9,6 @@ import io.quorate.access.AccessStep.ChangeLimit;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
 import io.quorate.access.Caller;
-import io.quorate.access.LockOut;
 import io.quorate.access.apply.AccessStepResult.Outcome;
 import io.quorate.cluster.Gap;
 import io.quorate.problem.Problem;
@@ -50,15 +49,14 @@ final class AccessRun {
     }
 
     List<AccessStepResult> apply(Caller caller) {
-        LockOut lockOut = changes.lockOut(now, caller);
+        Map<AccessStep, String> lockOut = changes.lockOut(now, caller);
         // The two verdicts differ only if the plan leaves the cluster resource without ACLs.
-        LockOut lockOutIfClosed =
+        Map<AccessStep, String> lockOutIfClosed =
                 changes.lockOut(new AccessState(now.clusterId(), now.access(), AccessState.WithoutAcls.DENIED), caller);
-        boolean needsOpenAccess =
-                lockOut.steps().isEmpty() && !lockOutIfClosed.steps().isEmpty();
+        boolean needsOpenAccess = lockOut.isEmpty() && !lockOutIfClosed.isEmpty();
         Optional<String> objection = needsOpenAccess ? objectionToOpenAccess.get() : Optional.empty();
         objection.ifPresent(why ->
-                lockOutIfClosed.steps().forEach(step -> recordResult(lockingOut(step, describeLockOut(why)))));
+                lockOutIfClosed.keySet().forEach(step -> recordResult(lockingOut(step, describeLockOut(why)))));
         Predicate<AccessStep> goesLast = step -> needsOpenAccess && objection.isEmpty() && isRemovalFromCluster(step);
         StepStates states = new StepStates(now.access());
         changes.steps()
@@ -128,7 +126,8 @@ final class AccessRun {
     }
 
     /** The result of a step that is already applied or must be refused. Empty if the step is still to be written. */
-    private static Optional<AccessStepResult> resultWithoutWrite(AccessStep step, StepStates states, LockOut lockOut) {
+    private static Optional<AccessStepResult> resultWithoutWrite(
+            AccessStep step, StepStates states, Map<AccessStep, String> lockOut) {
         Optional<Gap> unseen = states.gap(step);
         if (unseen.isPresent()) {
             return unseen.map(gap -> new AccessStepResult(
@@ -137,8 +136,8 @@ final class AccessRun {
                     Optional.of(gap.withMessage("its current state is unknown: " + gap.describe())
                             .about(step.subject()))));
         }
-        if (lockOut.steps().contains(step)) {
-            return Optional.of(lockingOut(step, lockOut.reason()));
+        if (lockOut.containsKey(step)) {
+            return Optional.of(lockingOut(step, lockOut.get(step)));
         }
         if (states.isApplied(step)) {
             return Optional.of(new AccessStepResult(step, Outcome.DONE_BY_ANOTHER, Optional.empty()));

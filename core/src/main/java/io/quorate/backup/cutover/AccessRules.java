@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.backup.cutover.internal.ClusterEvidence;
 import io.quorate.internal.text.Text;
 import java.util.Collection;
 import java.util.Map;
@@ -45,7 +46,7 @@ final class AccessRules {
     }
 
     private static Optional<Set<AclBinding>> aclsOrReportGaps(
-            String side, SeenCluster cluster, CutoverRuleFindings findings) {
+            String side, ClusterEvidence cluster, CutoverRuleFindings findings) {
         if (!cluster.acls().isComplete()) {
             findings.addUnverified(
                     "ACLs of the " + side, Gaps.describe(cluster.acls().gaps()), NO_AUTHORIZER);

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.backup.cutover.internal.ClusterEvidence;
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.StreamsApplications;
@@ -171,7 +174,7 @@ final class CommitRule {
         }
 
         /** Returns whether the sample shows what follows a committed offset. If it does not, adds a finding. */
-        private boolean checkSampled(SeenCluster cluster, LogSample sample, long commit) {
+        private boolean checkSampled(ClusterEvidence cluster, LogSample sample, long commit) {
             if (sample.next(commit).isPresent() || sample.isCompleteFrom(commit)) {
                 return true;
             }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.backup.cutover.internal.ClusterEvidence;
+import io.quorate.backup.cutover.internal.SeenLog;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * that are selected for migration. A <em>copy</em> is the mirrored topic or partition at the target.
  */
 final class Cutover {
-    private final SeenCluster source;
-    private final SeenCluster target;
+    private final ClusterEvidence source;
+    private final ClusterEvidence target;
     private final CutoverSettings settings;
     private final List<Topic> topics;
     private final List<TopicPartition> partitions;
@@ -32,7 +34,7 @@ final class Cutover {
     private final Map<String, Map<TopicPartition, Long>> commits;
     private final Map<TopicPartition, MirroredLog> mirrored = new HashMap<>();
 
-    Cutover(SeenCluster source, SeenCluster target, CutoverSettings settings) {
+    Cutover(ClusterEvidence source, ClusterEvidence target, CutoverSettings settings) {
         this.source = source;
         this.target = target;
         this.settings = settings;
@@ -60,11 +62,11 @@ final class Cutover {
         return Optional.ofNullable(mirrored.get(partition));
     }
 
-    SeenCluster source() {
+    ClusterEvidence source() {
         return source;
     }
 
-    SeenCluster target() {
+    ClusterEvidence target() {
         return target;
     }
 
@@ -115,7 +117,7 @@ final class Cutover {
         return log(target, copyOf(partition));
     }
 
-    private static Optional<SeenLog> log(SeenCluster cluster, TopicPartition partition) {
+    private static Optional<SeenLog> log(ClusterEvidence cluster, TopicPartition partition) {
         return Optional.ofNullable(cluster.logs().partitions().orElse(Map.of()).get(partition));
     }
 
@@ -203,7 +205,7 @@ final class Cutover {
         reportUnreadGroups("target", target, findings);
     }
 
-    private void reportUnreadGroups(String side, SeenCluster cluster, CutoverRuleFindings findings) {
+    private void reportUnreadGroups(String side, ClusterEvidence cluster, CutoverRuleFindings findings) {
         findings.valueOrReportGaps("groups of the " + side, cluster.groups())
                 .ifPresent(all -> new TreeMap<>(all).forEach((id, group) -> {
                     if (settings.groups().test(id)) {

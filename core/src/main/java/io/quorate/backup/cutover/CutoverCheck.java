@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * first read both clusters with {@code CutoverObserver}. The check evaluates each {@link CutoverRule}. A rule never passes if the data that
  * it needs could not be read.
  *
- * <p>Offsets differ between the clusters, so the check matches {@linkplain SeenCluster#samples sampled records} by checksum and timestamp,
+ * <p>Offsets differ between the clusters, so the check matches sampled records by checksum and timestamp,
  * and compares counts. If that decides nothing, the rule is unknown. Between the samples, the check relies on MirrorMaker copying every
  * record in order, and the report {@linkplain CutoverReport#sampledPartitions names those partitions}. This class is immutable and thread-safe.
  *
@@ -90,7 +90,7 @@ public final class CutoverCheck {
             throw new IllegalArgumentException("Cannot compare cluster " + from
                     + " with itself: pass one observation of the source and one of the target");
         }
-        Cutover cutover = new Cutover(source, target, settings);
+        Cutover cutover = new Cutover(source.evidence(), target.evidence(), settings);
         LogRules logs = new LogRules(cutover);
         TopicCutoverRules topics = new TopicCutoverRules(cutover);
         AccessRules access = new AccessRules(cutover);

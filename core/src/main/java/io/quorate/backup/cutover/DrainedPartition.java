@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Text;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.quorate.backup.cutover;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
+import io.quorate.backup.cutover.internal.SeenLog;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.ConsumerGroup;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.backup.cutover.internal.ClusterEvidence;
+import io.quorate.backup.cutover.internal.RecordPosition;
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +35,7 @@ final class LogSample {
         });
     }
 
-    static Map<TopicPartition, LogSample> of(SeenCluster cluster) {
+    static Map<TopicPartition, LogSample> of(ClusterEvidence cluster) {
         Map<TopicPartition, LogSample> all = new HashMap<>();
         cluster.logs()
                 .partitions()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.backup.cutover.internal.RecordStamp;
 import io.quorate.internal.config.EffectiveConfigs;
 import java.time.Duration;
 import java.time.Instant;

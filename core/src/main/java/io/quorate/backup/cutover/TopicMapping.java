@@ -2,7 +2,7 @@
 package io.quorate.backup.cutover;
 
 /** Maps topic names on MirrorMaker's source cluster to the names on its target cluster. */
-public sealed interface TopicMapping {
+public sealed interface TopicMapping permits SameTopicNames, PrefixedTopicNames {
     /**
      * Returns the name that a topic has on the target cluster.
      *
@@ -13,7 +13,7 @@ public sealed interface TopicMapping {
 
     /** {@return the mapping of MirrorMaker's {@code IdentityReplicationPolicy}, which leaves names unchanged} */
     static TopicMapping sameNames() {
-        return new SameNames();
+        return new SameTopicNames();
     }
 
     /**
@@ -23,34 +23,6 @@ public sealed interface TopicMapping {
      * @return a mapping that turns {@code orders} into {@code source.orders} for the alias {@code source}
      */
     static TopicMapping prefixedWith(String alias) {
-        return new Prefixed(alias + ".");
-    }
-
-    /** Every topic keeps its name. */
-    record SameNames() implements TopicMapping {
-        @Override
-        public String targetName(String sourceTopic) {
-            return sourceTopic;
-        }
-    }
-
-    /**
-     * Adds a prefix to every topic name.
-     *
-     * @param prefix the prefix including its separator, for example {@code source.}
-     */
-    record Prefixed(String prefix) implements TopicMapping {
-        /** Checks that there is a prefix. */
-        public Prefixed {
-            if (prefix.isBlank() || prefix.equals(".")) {
-                throw new IllegalArgumentException(
-                        "Invalid topic prefix \"" + prefix + "\"; use sameNames() if topics are not renamed");
-            }
-        }
-
-        @Override
-        public String targetName(String sourceTopic) {
-            return prefix + sourceTopic;
-        }
+        return new PrefixedTopicNames(alias + ".");
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.execute;
 
-import io.quorate.access.AclCreationOrder;
+import io.quorate.access.internal.AclCreationOrder;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
 import io.quorate.problem.Problem;

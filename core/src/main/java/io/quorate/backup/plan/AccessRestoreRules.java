@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
-import io.quorate.access.AccessStep;
-import io.quorate.access.AclCreationOrder;
-import io.quorate.access.LimitChange;
+import io.quorate.access.internal.AclCreationOrder;
+import io.quorate.access.internal.QuotaChange;
+import io.quorate.access.internal.QuotaEffect;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.QuotaBackup;
@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -189,14 +188,14 @@ final class AccessRestoreRules {
             return;
         }
         steps.observedOrRefuse(section, target.quotas()).ifPresent(quotas -> {
-            var tightening = LimitChange.tighteningOf(quotas);
+            QuotaEffect effect = new QuotaEffect(quotas, List.of());
             Map<RestoreItem, QuotaBackup> there = new LinkedHashMap<>();
             quotas.forEach(quota -> there.put(item(quota, Optional.empty()), quota));
             saved.get().forEach(quota -> {
                 RestoreItem item = item(quota, Optional.empty());
                 QuotaBackup now = there.remove(item);
                 if (now != null || steps.confirmAbsentOrRefuse(item, target.quotas())) {
-                    planQuotaLimits(quota, now == null ? Map.of() : now.limits(), tightening, steps);
+                    planQuotaLimits(quota, now == null ? Map.of() : now.limits(), effect, steps);
                 }
             });
             there.keySet().forEach(item -> steps.keep(item.subject().text()));
@@ -207,11 +206,7 @@ final class AccessRestoreRules {
         return new RestoreItem.OfQuota(quota.entity(), key);
     }
 
-    private void planQuotaLimits(
-            QuotaBackup quota,
-            Map<String, Double> now,
-            Function<AccessStep.ChangeLimit, Optional<String>> tightening,
-            Steps steps) {
+    private void planQuotaLimits(QuotaBackup quota, Map<String, Double> now, QuotaEffect effect, Steps steps) {
         Map<String, Double> set = new TreeMap<>();
         Map<String, Double> before = new TreeMap<>();
         LimitChange.of(quota.limits(), now).forEach((key, change) -> {
@@ -226,8 +221,7 @@ final class AccessRestoreRules {
                     Optional.of("it is " + there + ", but the backup has " + limit
                             + "; clients that are within the current quota would be throttled");
                 case MISSING ->
-                    tightening.apply(
-                            new AccessStep.ChangeLimit(quota.entity(), key, Optional.empty(), Optional.of(limit)));
+                    effect.tightening(new QuotaChange(quota.entity(), key, Optional.empty(), Optional.of(limit)));
             };
             RestoreItem item = item(quota, Optional.of(key));
             List<String> harms = isTargetEmpty ? List.of() : harm.stream().toList();

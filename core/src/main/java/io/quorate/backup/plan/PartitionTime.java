@@ -5,8 +5,7 @@ import java.time.Instant;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal type that describes a lookup of the first offset at or after a timestamp. It is public only because another Quorate package uses
- * it.
+ * A lookup of the first offset at or after a timestamp. A {@link RestoreTarget} has the answers by this key.
  *
  * @param partition the partition
  * @param time the time

@@ -87,11 +87,6 @@ public final class RestoreOptions {
         return placement;
     }
 
-    /** {@return the risks that are accepted for a change of {@code min.insync.replicas}} */
-    public Set<Risk> minIsrRisks() {
-        return minIsrRisks;
-    }
-
     /**
      * Returns the risks that are accepted for one step.
      *

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal snapshot of the target cluster, to which a backup is restored. It is public only because another Quorate package uses it.
+ * The state of the cluster to which a backup is restored, as {@link RestorePlanner} takes it. {@code quorate.restore().plan} reads it for
+ * you.
  *
  * @param state the target's brokers and topics, with the effective value of each topic config that the backup contains
  * @param cluster the target's current metadata, as a {@link ClusterBackup}. It is compared with the backup that you restore

@@ -20,10 +20,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.Admin;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -329,7 +328,7 @@ public final class HealthMonitorBuilder {
         AdminSource source = new AdminSource(
                 clientSettingsSupplier(),
                 callTimeout,
-                groupReaderFactory(),
+                groupReaderOptions(),
                 new MonitorScope(time, topics, assumeVisible, spareZooKeeper, absences),
                 probe);
         return new HealthMonitor(
@@ -345,12 +344,11 @@ public final class HealthMonitorBuilder {
                         || finding.status() == HealthStatus.DEGRADED);
     }
 
-    private Function<Admin, ConsumerGroups.Builder> groupReaderFactory() {
+    private UnaryOperator<ConsumerGroups.Builder> groupReaderOptions() {
         Predicate<String> wanted = groups == null ? groupId -> false : groups;
         Predicate<String> committed = readCommitted;
         Duration deadline = callTimeout;
-        return admin -> ConsumerGroups.builder(admin)
-                .callTimeout(deadline)
+        return reader -> reader.callTimeout(deadline)
                 .groups(wanted)
                 .readCommitted(committed)
                 .everyType();

@@ -6,7 +6,7 @@ import io.quorate.group.CommittedOffset;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.PartitionLag;
-import io.quorate.group.UncommittedLog;
+import io.quorate.group.internal.UncommittedLog;
 import io.quorate.health.group.internal.LogEvidence;
 import io.quorate.health.monitor.TailProofs.Content;
 import io.quorate.health.monitor.TailProofs.Tail;

@@ -104,6 +104,11 @@ public final class Text {
         return bytes(bytes, value -> value < 10 ? 2 : value < 100 ? 1 : 0);
     }
 
+    /** A size in binary units: {@code 512 B}, {@code 1.5 GiB}. */
+    public static String bytesWithOneDecimal(long bytes) {
+        return bytes(bytes, _ -> 1);
+    }
+
     /** A size in binary units. {@code decimals} gets its absolute value in the chosen unit. */
     public static String bytes(long bytes, DoubleToIntFunction decimals) {
         double value = bytes;

@@ -2,10 +2,9 @@
 package io.quorate.topic.apply;
 
 import java.time.Duration;
-import java.util.Objects;
 
 /** How to handle an unreachable cluster or a missing topic when an application checks its declared topics at start-up. */
-public sealed interface StartUpPolicy {
+public sealed interface StartUpPolicy permits FailFast, WaitUpTo, ContinueAndRetry {
     /** {@return a policy that tries the check only once} */
     static StartUpPolicy failFast() {
         return new FailFast();
@@ -33,39 +32,5 @@ public sealed interface StartUpPolicy {
      */
     static StartUpPolicy continueAndRetry(StartUpListener listener) {
         return new ContinueAndRetry(listener);
-    }
-
-    /** Tries once. */
-    record FailFast() implements StartUpPolicy {}
-
-    /**
-     * Retries until a timeout.
-     *
-     * @param timeout the time limit
-     */
-    record WaitUpTo(Duration timeout) implements StartUpPolicy {
-        /**
-         * Validates the timeout.
-         *
-         * @throws IllegalArgumentException if the timeout is not positive
-         */
-        public WaitUpTo {
-            if (timeout.isNegative() || timeout.isZero()) {
-                throw new IllegalArgumentException(
-                        "waitUpTo requires a positive timeout, not " + timeout + "; use failFast()");
-            }
-        }
-    }
-
-    /**
-     * Retries in the background.
-     *
-     * @param listener notified of each attempt
-     */
-    record ContinueAndRetry(StartUpListener listener) implements StartUpPolicy {
-        /** Checks the listener. */
-        public ContinueAndRetry {
-            Objects.requireNonNull(listener, "listener");
-        }
     }
 }

@@ -378,22 +378,21 @@ public final class TopicReconciler {
      * @param startUp what to do while the cluster cannot be reached
      * @param consents the accepted risks, by topic
      * @return a handle to the check, which has already completed unless {@code startUp} retries in the background
-     * @throws io.quorate.observe.ClusterObservationException if no broker responds to the single attempt of {@link StartUpPolicy.FailFast},
-     *     or within the timeout of {@link StartUpPolicy.WaitUpTo}
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds to the single attempt of {@link StartUpPolicy#failFast},
+     *     or within the timeout of {@link StartUpPolicy#waitUpTo}
      * @throws IllegalArgumentException if the policies are for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TopicStartUp start(TopicPolicies policies, Mode mode, StartUpPolicy startUp, Consent... consents) {
         TopicReads reads = switch (startUp) {
-            case StartUpPolicy.FailFast _ ->
-                TopicReads.atStartUp(context.calls().withQuotaWait(usableWithin), context);
-            case StartUpPolicy.WaitUpTo wait -> startUpReads(mode, wait.timeout());
-            case StartUpPolicy.ContinueAndRetry _ -> TopicReads.atStartUp(context.calls(), context);
+            case FailFast _ -> TopicReads.atStartUp(context.calls().withQuotaWait(usableWithin), context);
+            case WaitUpTo wait -> startUpReads(mode, wait.timeout());
+            case ContinueAndRetry _ -> TopicReads.atStartUp(context.calls(), context);
         };
         return startUp(
                 () -> run(reads).apply(policies, mode, Set.copyOf(List.of(consents)), Occasion.START_UP),
                 StartUpRetry.waitingForTopics(mode),
-                startUp instanceof StartUpPolicy.WaitUpTo wait
+                startUp instanceof WaitUpTo wait
                         ? StartUpPolicy.waitUpTo(
                                 reads.waitAtMost(wait.timeout()).plusMillis(1))
                         : startUp);
@@ -405,10 +404,8 @@ public final class TopicReconciler {
      */
     private TopicStartUp startUp(Supplier<ReconcileResult> attempt, StartUpRetry retry, StartUpPolicy policy) {
         return switch (policy) {
-            case StartUpPolicy.ContinueAndRetry _ ->
-                TopicStartUp.start(() -> diagnosed(attempt), retry, policy, context.time());
-            case StartUpPolicy.FailFast _, StartUpPolicy.WaitUpTo _ ->
-                diagnosed(() -> TopicStartUp.start(attempt, retry, policy, context.time()));
+            case ContinueAndRetry _ -> TopicStartUp.start(() -> diagnosed(attempt), retry, policy, context.time());
+            case FailFast _, WaitUpTo _ -> diagnosed(() -> TopicStartUp.start(attempt, retry, policy, context.time()));
         };
     }
 

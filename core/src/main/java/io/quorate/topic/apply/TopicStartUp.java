@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A handle to a start-up check that compares an application's declared topics with the cluster. By the time you get the handle, the check
- * has finished, unless you chose {@link StartUpPolicy.ContinueAndRetry}, which runs the check in the background.
+ * has finished, unless you chose {@link StartUpPolicy#continueAndRetry}, which runs the check in the background.
  *
  * <p>Thread-safe. Closing the check stops any retries in the background. Changes that were already made are not rolled back.
  */
@@ -45,16 +45,15 @@ public final class TopicStartUp implements AutoCloseable {
     static TopicStartUp start(Supplier<ReconcileResult> attempt, StartUpRetry retry, StartUpPolicy policy, Time time) {
         TopicStartUp startUp = new TopicStartUp(attempt, retry, time);
         switch (policy) {
-            case StartUpPolicy.ContinueAndRetry background -> {
+            case ContinueAndRetry background -> {
                 Thread thread =
                         new Thread(() -> startUp.tryInBackground(background.listener()), "quorate-topics-at-start");
                 thread.setDaemon(true);
                 startUp.background = thread;
                 thread.start();
             }
-            case StartUpPolicy.WaitUpTo wait ->
-                startUp.completion.complete(startUp.tryFor(wait.timeout(), (attempts, reason) -> {}));
-            case StartUpPolicy.FailFast _ -> startUp.completion.complete(attempt.get());
+            case WaitUpTo wait -> startUp.completion.complete(startUp.tryFor(wait.timeout(), (attempts, reason) -> {}));
+            case FailFast _ -> startUp.completion.complete(attempt.get());
         }
         return startUp;
     }

@@ -9,6 +9,10 @@ import static io.quorate.backup.cutover.Move.next;
 import static io.quorate.backup.cutover.Move.notRead;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.backup.cutover.internal.RecordPosition;
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
+import io.quorate.backup.cutover.internal.SeenLogs;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
 import java.time.Duration;

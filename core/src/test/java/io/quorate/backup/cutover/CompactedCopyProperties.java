@@ -5,6 +5,10 @@ import static io.quorate.backup.cutover.Move.ORDERS;
 import static io.quorate.cluster.Clusters.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.backup.cutover.internal.ClusterEvidence;
+import io.quorate.backup.cutover.internal.RecordPosition;
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
 import io.quorate.cluster.Observed;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +105,7 @@ class CompactedCopyProperties {
                 .item(CutoverRule.DRAINED);
     }
 
-    private static SeenCluster.Builder sample(SeenCluster.Builder side, List<RecordStamp> log) {
+    private static ClusterEvidence.Builder sample(ClusterEvidence.Builder side, List<RecordStamp> log) {
         RecordStamp last = log.getLast();
         long end = last.offset() + 1;
         return side.logs(Move.logs(ORDERS, new SeenLog(0, end, end, Observed.present(Optional.of(last)))))

@@ -5,6 +5,7 @@ import static io.quorate.backup.cutover.Move.notRead;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.quorate.backup.cutover.internal.ClusterEvidence;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
 import java.time.Duration;
@@ -33,10 +34,12 @@ class CutoverCheckTest {
     @Test
     void nothingIsGreenThatNobodyHasRead() {
         Move move = new Move()
-                .source(side -> SeenCluster.builder(io.quorate.cluster.ClusterState.builder("source-id", Clusters.NOW)
-                        .build()))
-                .target(side -> SeenCluster.builder(io.quorate.cluster.ClusterState.builder("target-id", Clusters.NOW)
-                        .build()))
+                .source(side ->
+                        ClusterEvidence.builder(io.quorate.cluster.ClusterState.builder("source-id", Clusters.NOW)
+                                .build()))
+                .target(side ->
+                        ClusterEvidence.builder(io.quorate.cluster.ClusterState.builder("target-id", Clusters.NOW)
+                                .build()))
                 .rollback(Optional.empty());
 
         CutoverReport report = move.check();
@@ -114,10 +117,11 @@ class CutoverCheckTest {
 
     @Test
     void refusesToCompareAClusterWithItself() {
-        SeenCluster one = new Move().source();
+        ClusterEvidence one = new Move().source();
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Move.builder().build().check(one, one, Optional.empty()))
+                .isThrownBy(() ->
+                        Move.builder().build().check(new SeenCluster(one), new SeenCluster(one), Optional.empty()))
                 .withMessageContaining("source-id");
     }
 
@@ -137,16 +141,18 @@ class CutoverCheckTest {
     @Test
     void theReportIsOfTheOlderLook() {
         Move move = new Move();
-        SeenCluster later = SeenCluster.builder(
+        ClusterEvidence later = ClusterEvidence.builder(
                         io.quorate.cluster.ClusterState.builder("later", Clusters.NOW.plusSeconds(9))
                                 .build())
                 .build();
 
         CutoverCheck check = Move.builder().build();
-        assertThat(check.check(move.source(), later, Optional.empty()).observedAt())
+        assertThat(check.check(new SeenCluster(move.source()), new SeenCluster(later), Optional.empty())
+                        .observedAt())
                 .isEqualTo(Clusters.NOW);
-        assertThat(check.check(later, move.source(), Optional.empty()).observedAt())
+        assertThat(check.check(new SeenCluster(later), new SeenCluster(move.source()), Optional.empty())
+                        .observedAt())
                 .isEqualTo(Clusters.NOW);
-        assertThat(later).hasToString("SeenCluster later at 2026-11-20T12:00:09Z");
+        assertThat(later).hasToString("ClusterEvidence later at 2026-11-20T12:00:09Z");
     }
 }

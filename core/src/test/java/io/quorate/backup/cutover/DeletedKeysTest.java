@@ -5,6 +5,10 @@ import static io.quorate.backup.cutover.Move.ORDERS;
 import static io.quorate.cluster.Clusters.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.backup.cutover.internal.ClusterEvidence;
+import io.quorate.backup.cutover.internal.RecordPosition;
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
 import io.quorate.cluster.Observed;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +82,7 @@ class DeletedKeysTest {
                 .target(side -> readWhole(side, copy));
     }
 
-    private static SeenCluster.Builder readWhole(SeenCluster.Builder side, String log) {
+    private static ClusterEvidence.Builder readWhole(ClusterEvidence.Builder side, String log) {
         List<RecordStamp> records = records(log);
         var last = Observed.present(records.stream().reduce((earlier, later) -> later));
         return side.logs(Move.logs(ORDERS, new SeenLog(0, log.length(), log.length(), last)))

@@ -5,6 +5,10 @@ import static io.quorate.backup.cutover.Move.ORDERS;
 import static io.quorate.cluster.Clusters.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.backup.cutover.internal.ClusterEvidence;
+import io.quorate.backup.cutover.internal.RecordPosition;
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
 import io.quorate.cluster.Observed;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,7 +70,7 @@ class LatestValuesTest {
                 .describe();
     }
 
-    private static SeenCluster.Builder read(SeenCluster.Builder side, String log) {
+    private static ClusterEvidence.Builder read(ClusterEvidence.Builder side, String log) {
         String[] words = log.split(" ", -1);
         List<RecordStamp> run = new ArrayList<>();
         Map<RecordPosition, List<RecordStamp>> runs = new HashMap<>(Map.of(new RecordPosition(ORDERS, 0), run));

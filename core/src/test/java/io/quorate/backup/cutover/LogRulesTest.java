@@ -7,6 +7,9 @@ import static io.quorate.backup.cutover.Move.logs;
 import static io.quorate.backup.cutover.Move.notRead;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
+import io.quorate.backup.cutover.internal.SeenLogs;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import java.time.Duration;

@@ -8,6 +8,11 @@ import static io.quorate.cluster.Clusters.topic;
 import static io.quorate.cluster.Clusters.topics;
 
 import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.cutover.internal.ClusterEvidence;
+import io.quorate.backup.cutover.internal.RecordPosition;
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
+import io.quorate.backup.cutover.internal.SeenLogs;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -50,16 +55,16 @@ final class Move {
     static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
     static final ClientQuotaEntity ALICE = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "alice"));
 
-    private SeenCluster source = side("source-id", ORDERS, new SeenLog(100, 200, 200, last(199)), 190);
-    private SeenCluster target = side("target-id", ORDERS, new SeenLog(0, 100, 100, last(99, 199)), 88, 188);
+    private ClusterEvidence source = side("source-id", ORDERS, new SeenLog(100, 200, 200, last(199)), 190);
+    private ClusterEvidence target = side("target-id", ORDERS, new SeenLog(0, 100, 100, last(99, 199)), 88, 188);
     private Optional<ClusterBackup> rollback = Optional.of(backup(source));
 
-    Move source(UnaryOperator<SeenCluster.Builder> change) {
+    Move source(UnaryOperator<ClusterEvidence.Builder> change) {
         source = change.apply(source.toBuilder()).build();
         return this;
     }
 
-    Move target(UnaryOperator<SeenCluster.Builder> change) {
+    Move target(UnaryOperator<ClusterEvidence.Builder> change) {
         target = change.apply(target.toBuilder()).build();
         return this;
     }
@@ -79,7 +84,7 @@ final class Move {
         return this;
     }
 
-    SeenCluster source() {
+    ClusterEvidence source() {
         return source;
     }
 
@@ -88,7 +93,7 @@ final class Move {
     }
 
     CutoverReport check(CutoverCheck.Builder check) {
-        return check.build().check(source, target, rollback);
+        return check.build().check(new SeenCluster(source), new SeenCluster(target), rollback);
     }
 
     CutoverItem item(CutoverRule rule) {
@@ -103,12 +108,12 @@ final class Move {
         return Observed.unavailable(new Gap("it", Gap.Category.DENIED, "ClusterAuthorizationException: no"));
     }
 
-    static ClusterBackup backup(SeenCluster cluster) {
+    static ClusterBackup backup(ClusterEvidence cluster) {
         return ClusterBackup.of(cluster.state(), cluster.groups());
     }
 
-    private static SeenCluster withState(SeenCluster side, UnaryOperator<ClusterState.Builder> change) {
-        return SeenCluster.builder(change.apply(side.state().toBuilder()).build())
+    private static ClusterEvidence withState(ClusterEvidence side, UnaryOperator<ClusterState.Builder> change) {
+        return ClusterEvidence.builder(change.apply(side.state().toBuilder()).build())
                 .logs(side.logs())
                 .unconfirmedEnds(side.unconfirmedEnds())
                 .groups(side.groups())
@@ -133,12 +138,12 @@ final class Move {
         return last(offset, offset);
     }
 
-    private static SeenCluster side(String id, TopicPartition partition, SeenLog log, long commit) {
+    private static ClusterEvidence side(String id, TopicPartition partition, SeenLog log, long commit) {
         return side(id, partition, log, commit, commit);
     }
 
-    private static SeenCluster side(String id, TopicPartition partition, SeenLog log, long commit, long number) {
-        return SeenCluster.builder(state(id, topic(partition.topic(), partition(0, List.of(1), List.of(1)))))
+    private static ClusterEvidence side(String id, TopicPartition partition, SeenLog log, long commit, long number) {
+        return ClusterEvidence.builder(state(id, topic(partition.topic(), partition(0, List.of(1), List.of(1)))))
                 .logs(logs(partition, log))
                 .groups(group("billing", partition, commit))
                 .members(Observed.present(Map.of("billing", idle("billing", GroupType.CLASSIC))))

@@ -6,6 +6,11 @@ import static io.quorate.cluster.Clusters.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.quorate.backup.cutover.internal.ClusterEvidence;
+import io.quorate.backup.cutover.internal.RecordPosition;
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
+import io.quorate.backup.cutover.internal.SeenLogs;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -285,7 +290,8 @@ class SampledRecordsTest {
                 .target(side -> read(side, SIXTY_DAYS.subList(start, 600), start, run));
     }
 
-    private static SeenCluster.Builder read(SeenCluster.Builder side, List<RecordStamp> log, long commit, int run) {
+    private static ClusterEvidence.Builder read(
+            ClusterEvidence.Builder side, List<RecordStamp> log, long commit, int run) {
         long start = log.isEmpty() ? 600 : log.getFirst().offset();
         long end = start + log.size();
         Map<RecordPosition, List<RecordStamp>> runs = new HashMap<>();

@@ -4,7 +4,6 @@ package io.quorate.health.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
-import io.quorate.group.ConsumerGroups;
 import io.quorate.health.bench.WireCluster;
 import io.quorate.time.Time;
 import java.io.IOException;
@@ -71,7 +70,7 @@ class AdminSourceTest {
         return new AdminSource(
                 () -> Map.of("bootstrap.servers", String.valueOf(servers.get())),
                 Duration.ofSeconds(10),
-                ConsumerGroups::builder,
+                reader -> reader,
                 new MonitorScope(Time.system(), null, false, false, ExpectedAbsences.NONE),
                 null);
     }

@@ -10,7 +10,7 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.GroupPhase;
 import io.quorate.group.PartitionLag;
-import io.quorate.group.UncommittedLog;
+import io.quorate.group.internal.UncommittedLog;
 import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.GroupStatus;
 import io.quorate.health.group.internal.GroupWindows;

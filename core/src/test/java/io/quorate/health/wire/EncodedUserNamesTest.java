@@ -66,9 +66,9 @@ class EncodedUserNamesTest {
         wire = new WireCluster(1, 1);
         wire.answerWith((nodeId, request) -> answer(request));
         admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
-        access = Quorate.builder(admin)
+        access = Quorate.connector()
                 .callTimeout(Duration.ofSeconds(5))
-                .build()
+                .using(admin)
                 .access()
                 .as(Caller.of("User:ops@corp"))
                 .brokersLogInAs("kafka/a b*");

@@ -95,9 +95,9 @@ class GroupStartsDuringDeletionTest {
             commit = laterCommit;
             logEnd = Math.max(logEnd, laterCommit);
         };
-        RecordDeletion deletion = Quorate.builder(admin)
+        RecordDeletion deletion = Quorate.connector()
                 .callTimeout(Duration.ofSeconds(10))
-                .build()
+                .using(admin)
                 .recordDeletion();
         RecordDeletionPlan plan = deletion.plan(Map.of(PARTITION, cut));
         return deletion.apply(mustMoveGroups ? plan.movingGroups() : plan, plan.requiredConsents());

@@ -58,9 +58,9 @@ class PasswordDeletionInYoungClusterTest {
         wire = new WireCluster(1, 1);
         wire.answerWith((nodeId, request) -> answer(request));
         admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
-        access = Quorate.builder(admin)
+        access = Quorate.connector()
                 .callTimeout(Duration.ofSeconds(5))
-                .build()
+                .using(admin)
                 .access()
                 .as(Caller.of("User:admin"))
                 .brokersLogInAs("broker");

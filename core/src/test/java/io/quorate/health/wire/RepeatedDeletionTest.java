@@ -59,9 +59,9 @@ class RepeatedDeletionTest {
     }
 
     private OperationResult delete() {
-        RecordDeletion deletion = Quorate.builder(admin)
+        RecordDeletion deletion = Quorate.connector()
                 .callTimeout(Duration.ofSeconds(5))
-                .build()
+                .using(admin)
                 .recordDeletion();
         RecordDeletionPlan plan = deletion.plan(Map.of(PARTITION, 600L));
         return deletion.apply(plan, plan.requiredConsents());

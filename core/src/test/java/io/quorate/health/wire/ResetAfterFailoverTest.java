@@ -66,9 +66,9 @@ class ResetAfterFailoverTest {
         wire = new WireCluster(1, 1);
         wire.answerWith((nodeId, request) -> answer(request));
         admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
-        changes = Quorate.builder(admin)
+        changes = Quorate.connector()
                 .callTimeout(Duration.ofSeconds(5))
-                .build()
+                .using(admin)
                 .groupChanges();
     }
 

@@ -135,8 +135,7 @@ class TransactionRacesTest {
         assertThat(found()).extracting(OpenTransaction::standing).containsExactly(Standing.HANGING);
 
         offline.add(coordinatorPartition(ID));
-        Quorate quorate =
-                Quorate.builder(admin).callTimeout(Duration.ofSeconds(2)).build();
+        Quorate quorate = Quorate.connector().callTimeout(Duration.ofSeconds(2)).using(admin);
         Observed<List<OpenTransaction>> seen = quorate.transactions().observe();
 
         assertThat(seen.orElse(List.of())).extracting(OpenTransaction::standing).containsExactly(Standing.UNKNOWN);
@@ -175,9 +174,9 @@ class TransactionRacesTest {
                 checksBeforeListings.add(checks.get());
             }
         });
-        TransactionChanges changes = Quorate.builder(watched)
+        TransactionChanges changes = Quorate.connector()
                 .callTimeout(Duration.ofSeconds(2))
-                .build()
+                .using(watched)
                 .transactionChanges();
 
         TransactionResult result = changes.apply(changes.planDespiteUnknown(List.of(unknown)));

@@ -206,9 +206,9 @@ class KafkaTrapsIT {
             boolean picked = false;
             for (int clients = 0; clients < 40 && !picked; clients++) {
                 try (Admin admin = Admin.create(config)) {
-                    assertThat(Quorate.builder(admin)
+                    assertThat(Quorate.connector()
                                     .callTimeout(Duration.ofSeconds(5))
-                                    .build()
+                                    .using(admin)
                                     .observe()
                                     .clusterId())
                             .isEqualTo(clusterId);

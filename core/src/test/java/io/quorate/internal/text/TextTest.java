@@ -52,4 +52,11 @@ class TextTest {
         assertThat(Text.elapsedTenths(Duration.ofSeconds(48_790))).isEqualTo("13 h 33 min");
         assertThat(Text.elapsedTenths(Duration.ofMillis(12_460))).isEqualTo("12.5 s");
     }
+
+    @Test
+    void sizesAreToldInTheLargestUsefulUnit() {
+        assertThat(List.of(0L, 1023L, 1024L, 1536L, 5L << 40, Long.MAX_VALUE))
+                .extracting(Text::bytesWithOneDecimal)
+                .containsExactly("0 B", "1023 B", "1.0 KiB", "1.5 KiB", "5.0 TiB", "8.0 EiB");
+    }
 }

@@ -71,9 +71,8 @@ class StalePlansIT {
                         .startTimeout(Duration.ofMinutes(3))
                         .start();
                 Clients clients = new Clients(cluster)) {
-            Quorate quorate = Quorate.builder(cluster.admin())
-                    .callTimeout(Duration.ofSeconds(10))
-                    .build();
+            Quorate quorate =
+                    Quorate.connector().callTimeout(Duration.ofSeconds(10)).using(cluster.admin());
             planAndApply(cluster, new Fixture(quorate, clients, prepareTopics(quorate, clients)));
 
             Map<String, Set<String>> retained = clients.consumeFromTheStart(cells);

@@ -197,7 +197,7 @@ class DeletionMovesIT {
                 elapsed = elapsed.plus(duration);
             }
         };
-        return Quorate.builder(admin).time(time).build().recordDeletion();
+        return Quorate.connector().time(time).using(admin).recordDeletion();
     }
 
     private static KafkaConsumer<String, String> consumerOf(String group, String protocol) {

@@ -67,10 +67,10 @@ class GuardedCallsIT {
         cluster = started;
         live = new Live(cluster);
         quorate = Quorate.using(cluster.admin());
-        deletion = Quorate.builder(cluster.admin())
+        deletion = Quorate.connector()
                 .callTimeout(Live.LONG_ENOUGH)
                 .time(ManualTime.startingAt(now))
-                .build()
+                .using(cluster.admin())
                 .topicDeletion();
     }
 

@@ -78,7 +78,7 @@ class RecreatedTopicIT {
             cluster.stop(2);
             beginToDelete(admin, "stuck");
 
-            Quorate impatient = Quorate.builder(admin).callTimeout(SHORT).build();
+            Quorate impatient = Quorate.connector().callTimeout(SHORT).using(admin);
             assertThatThrownBy(() -> impatient.topicOperations().createIfMissing(topic("stuck")))
                     .isInstanceOfSatisfying(
                             KafkaOperationException.class,
@@ -92,7 +92,7 @@ class RecreatedTopicIT {
             assertThat(applied.isSuccess()).isFalse();
             assertThat(applied.describe()).contains("marked for deletion", "is down");
 
-            Quorate patient = Quorate.builder(admin).callTimeout(LONG).build();
+            Quorate patient = Quorate.connector().callTimeout(LONG).using(admin);
             CompletableFuture<Boolean> created = CompletableFuture.supplyAsync(
                     () -> patient.topicOperations().createIfMissing(topic("stuck")));
             cluster.start(2);

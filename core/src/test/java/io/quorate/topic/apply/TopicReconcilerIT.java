@@ -228,9 +228,9 @@ class TopicReconcilerIT {
                 TopicPolicy.named("stale.b").config("segment.ms", "800000"));
         TopicChanges planned =
                 reconciler.observe(policies).plan(Mode.RECONCILE, Set.of(new TopicConsent("stale.a", Risk.ORDERING)));
-        TopicOperations operations = Quorate.builder(live.admin())
+        TopicOperations operations = Quorate.connector()
                 .callTimeout(Live.CALL.multipliedBy(4))
-                .build()
+                .using(live.admin())
                 .topicOperations();
         set("stale.a", "segment.ms", "700000");
         Live.get(live.admin()
@@ -388,9 +388,9 @@ class TopicReconcilerIT {
     @Test
     void aTopicIsLookedAtChangedAndDeletedByNameAndId() {
         live.topic("single.a", List.of(List.of(1, 2, 3)), Map.of("segment.ms", "900000"));
-        TopicOperations operations = Quorate.builder(live.admin())
+        TopicOperations operations = Quorate.connector()
                 .callTimeout(Live.CALL.multipliedBy(4))
-                .build()
+                .using(live.admin())
                 .topicOperations();
         live.produce("single.a", 10, Live.LONG_ENOUGH);
 

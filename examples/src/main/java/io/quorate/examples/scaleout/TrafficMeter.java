@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.scaleout;
 
-import io.quorate.cluster.Bytes;
 import io.quorate.reassignment.plan.TrafficRates.BrokerTraffic;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
 import io.quorate.time.Time;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /** Measures each broker's traffic, replication included, with the broker's own JMX counters. Starts when it is created. */
 final class TrafficMeter {
     private static final String METERS = "kafka.server:type=BrokerTopicMetrics,name=*Bytes*PerSec";
+    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB");
 
     private final List<Counters> start;
 
@@ -77,6 +78,12 @@ final class TrafficMeter {
     }
 
     private static String rate(double bytesPerSecond) {
-        return Bytes.describe(Math.round(bytesPerSecond)) + "/s";
+        double value = Math.round(bytesPerSecond);
+        int unit = 0;
+        while (value >= 1024 && unit < UNITS.size() - 1) {
+            value /= 1024;
+            unit++;
+        }
+        return String.format(Locale.ROOT, unit == 0 ? "%.0f %s/s" : "%.1f %s/s", value, UNITS.get(unit));
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.availability.FailureImpact;
 import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
@@ -35,7 +34,7 @@ final class QuorumRemedies {
         if (quorum == null || !quorum.isVoter(node)) {
             return Optional.empty();
         }
-        QuorumImpact impact = FailureImpact.of(state, policy.retired()).quorum();
+        QuorumImpact impact = QuorumImpact.of(state, policy.retired());
         if (impact.isKept()) {
             return Optional.empty();
         }

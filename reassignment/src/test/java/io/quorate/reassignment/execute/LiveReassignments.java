@@ -48,9 +48,7 @@ abstract class LiveReassignments {
 
     /** For a run in which a broker dies for good: each call to it waits for its time-out. */
     final ReassignmentExecutor.Builder impatient() {
-        return builder(Quorate.builder(admin())
-                        .callTimeout(Duration.ofSeconds(4))
-                        .build())
+        return builder(Quorate.connector().callTimeout(Duration.ofSeconds(4)).using(admin()))
                 .reroutingExplicitTargets()
                 .brokerGrace(Duration.ofSeconds(2));
     }

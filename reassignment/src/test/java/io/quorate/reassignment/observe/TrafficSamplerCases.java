@@ -57,7 +57,7 @@ public abstract class TrafficSamplerCases {
         try (Clients clients = new Clients()) {
             clients.work();
             first = BrokerCounters.read(cluster());
-            rates = TrafficSampler.of(Quorate.builder(admin).time(clients).build())
+            rates = TrafficSampler.of(Quorate.connector().time(clients).using(admin))
                     .sample(Duration.ofSeconds(SECONDS));
         }
         BrokerCounters last = BrokerCounters.read(cluster());

@@ -93,9 +93,8 @@ public abstract class ReleasedRunCases {
         assertThat(gateway.alter(changes)).isEmpty();
         await(cluster, gateway, left);
 
-        Map<String, ThrottleStatus> restored = ThrottleJanitor.of(Quorate.builder(cluster.admin())
-                        .callTimeout(Duration.ofSeconds(30))
-                        .build())
+        Map<String, ThrottleStatus> restored = ThrottleJanitor.of(
+                        Quorate.connector().callTimeout(Duration.ofSeconds(30)).using(cluster.admin()))
                 .restore(journal);
 
         assertThat(restored).containsOnlyKeys(PLAN);

@@ -158,9 +158,7 @@ public final class TestClusterMigration {
     }
 
     private Quorate quorate() {
-        return Quorate.builder(cluster.admin())
-                .callTimeout(Duration.ofSeconds(30))
-                .build();
+        return Quorate.connector().callTimeout(Duration.ofSeconds(30)).using(cluster.admin());
     }
 
     private MigrationObserver observer(Optional<BrokerLifecycle> hosts, Optional<ZooKeeperNodes> znodes) {

@@ -129,7 +129,7 @@ class AdminFaultsIT {
         admin.createAcls(List.of(acl)).all().get();
         await(() -> topics(admin).isEmpty());
         Upgrades upgrades =
-                Upgrades.of(Quorate.builder(admin).assumeAllTopicsVisible().build(), nodes, journal);
+                Upgrades.of(Quorate.connector().assumeAllTopicsVisible().using(admin), nodes, journal);
 
         assertThat(upgrades.plan(REQUEST).preflight().blocking()).asString().contains("hidden topics (payroll)");
         assertThat(upgrades.start(saved).await(ENOUGH).describe()).contains("BLOCKED", "hidden topics (payroll)");
@@ -154,7 +154,7 @@ class AdminFaultsIT {
                 .contains("BLOCKED", "assumeAllTopicsVisible()");
 
         Upgrades acknowledged =
-                Upgrades.of(Quorate.builder(managed).assumeAllTopicsVisible().build(), nodes, journal);
+                Upgrades.of(Quorate.connector().assumeAllTopicsVisible().using(managed), nodes, journal);
         assertThat(acknowledged.plan(REQUEST).isExecutable()).isTrue();
         acknowledged.start(saved).await(ENOUGH).requireSuccess();
         assertThat(nodes.status(1).version()).isEqualTo(REQUEST.target());

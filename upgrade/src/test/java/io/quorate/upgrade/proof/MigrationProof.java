@@ -92,9 +92,8 @@ record MigrationProof(TestCluster cluster, Proof proof, TestClusterMigration mig
                     }
                     return result;
                 });
-        Quorate quorate = Quorate.builder(cluster.admin())
-                .callTimeout(Duration.ofSeconds(30))
-                .build();
+        Quorate quorate =
+                Quorate.connector().callTimeout(Duration.ofSeconds(30)).using(cluster.admin());
         return migration.using(Upgrades.of(quorate, dying, FileUpgradeJournal.in(proof.journal())));
     }
 

@@ -50,9 +50,8 @@ class ZooKeeperMigrationIT {
     @Test
     void takesAClusterWithAPastToKafka4WithTheGuidesRequestAndThePlansRemedies() throws Exception {
         try (TestCluster cluster = AgedCluster.start();
-                Quorate quorate = Quorate.builder(cluster.admin())
-                        .callTimeout(Duration.ofSeconds(30))
-                        .build()) {
+                Quorate quorate =
+                        Quorate.connector().callTimeout(Duration.ofSeconds(30)).using(cluster.admin())) {
             Map<String, Object> alice = cluster.principal(SecuredCluster.ALICE);
             SecuredCluster secured = SecuredCluster.fill(cluster);
             AgedCluster aged = new AgedCluster(cluster, alice);

@@ -2,10 +2,11 @@
 package io.quorate.backup.cutover.observe;
 
 import io.quorate.backup.cutover.CutoverCheck;
-import io.quorate.backup.cutover.RecordPosition;
 import io.quorate.backup.cutover.SeenCluster;
-import io.quorate.backup.cutover.SeenLog;
-import io.quorate.backup.cutover.SeenLogs;
+import io.quorate.backup.cutover.internal.ClusterEvidence;
+import io.quorate.backup.cutover.internal.RecordPosition;
+import io.quorate.backup.cutover.internal.SeenLog;
+import io.quorate.backup.cutover.internal.SeenLogs;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
@@ -127,7 +128,7 @@ public final class CutoverObserver {
         // Commits are read after the starts and before the ends, or a busy group seems to be outside its log.
         Observed<Map<TopicPartition, Long>> starts = logs.starts();
         Observed<Map<String, ConsumerGroup>> seenGroups = consumerGroups.observe();
-        SeenCluster.Builder seen = SeenCluster.builder(state)
+        ClusterEvidence.Builder seen = ClusterEvidence.builder(state)
                 .groups(seenGroups)
                 .members(observeMembers(consumerGroups.list()))
                 .acls(acls.get())
@@ -138,11 +139,11 @@ public final class CutoverObserver {
         SeenLogs seenLogs = new SeenLogs(between, logs.readLogsWithSecondEnds(before, starts, records));
         List<RecordPosition> commits = commits(seenGroups);
         var read = seenLogs.partitions().orElse(Map.of());
-        return seen.logs(seenLogs)
+        return new SeenCluster(seen.logs(seenLogs)
                 .unconfirmedEnds(records.findUnconfirmedEnds(endsToConfirm(state, read)))
                 .records(records.readNextRecords(commits, read))
                 .samples(records.readSamples(commits, read, sampleSize))
-                .build();
+                .build());
     }
 
     /** A consumer does not reveal whether it commits automatically, but one without a group cannot commit at all. */

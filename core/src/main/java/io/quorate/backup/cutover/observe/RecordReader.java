@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover.observe;
 
-import io.quorate.backup.cutover.RecordPosition;
-import io.quorate.backup.cutover.RecordStamp;
-import io.quorate.backup.cutover.SeenLog;
+import io.quorate.backup.cutover.internal.RecordPosition;
+import io.quorate.backup.cutover.internal.RecordStamp;
+import io.quorate.backup.cutover.internal.SeenLog;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.topic.ByPartition;

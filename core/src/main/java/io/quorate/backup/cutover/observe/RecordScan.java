@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover.observe;
 
-import io.quorate.backup.cutover.RecordStamp;
+import io.quorate.backup.cutover.internal.RecordStamp;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.group.internal;
 
-import io.quorate.group.UncommittedLog;
+import io.quorate.group.internal.UncommittedLog;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;

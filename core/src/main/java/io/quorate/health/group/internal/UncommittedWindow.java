@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.group.internal;
 
-import io.quorate.group.UncommittedLog;
+import io.quorate.group.internal.UncommittedLog;
 import io.quorate.health.group.GroupStatus;
 import io.quorate.internal.text.Text;
 

@@ -4,6 +4,7 @@ package io.quorate.backup.cutover.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.quorate.backup.cutover.Evidence;
 import io.quorate.backup.cutover.SeenCluster;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.NodeSpec;
@@ -73,9 +74,13 @@ class CutoverObserverIT {
             try (var consumer = consumer(settings)) {
                 SeenCluster seen = observer(consumer, "idle-").build().observe();
 
-                assertThat(seen.logs().partitions().orElseThrow()).hasSize(4);
-                assertThat(seen.unconfirmedEnds()).as("%s", settings).isEmpty();
-                assertThat(seen.samples().gaps()).as("%s", settings).isEmpty();
+                assertThat(Evidence.of(seen).logs().partitions().orElseThrow()).hasSize(4);
+                assertThat(Evidence.of(seen).unconfirmedEnds())
+                        .as("%s", settings)
+                        .isEmpty();
+                assertThat(Evidence.of(seen).samples().gaps())
+                        .as("%s", settings)
+                        .isEmpty();
             }
         }
     }
@@ -100,11 +105,12 @@ class CutoverObserverIT {
                         .build()
                         .observe();
 
-                assertThat(seen.unconfirmedEnds()).containsOnlyKeys(newer, older, first);
+                assertThat(Evidence.of(seen).unconfirmedEnds()).containsOnlyKeys(newer, older, first);
             }
             Map.of(newer, 2, older, 2, first, 1).forEach(this::awaitEnd);
 
-            assertThat(observer(consumer, "stalled-").build().observe().unconfirmedEnds())
+            assertThat(Evidence.of(observer(consumer, "stalled-").build().observe())
+                            .unconfirmedEnds())
                     .isEmpty();
         }
     }
@@ -120,7 +126,7 @@ class CutoverObserverIT {
                     .assumeConsumerDoesNotCommit()
                     .build()
                     .observe();
-            assertThat(seen.samples().orElseThrow()).isNotEmpty();
+            assertThat(Evidence.of(seen).samples().orElseThrow()).isNotEmpty();
         }
         try (var consumer = consumer(Map.of("group.id", "billing", "auto.commit.interval.ms", "0"))) {
             assertThatIllegalArgumentException()

@@ -131,9 +131,9 @@ public abstract class ThrottleLeaseCases {
                     .all()
                     .get();
 
-            ThrottleReport meanwhile = ThrottleJanitor.of(Quorate.builder(admin())
+            ThrottleReport meanwhile = ThrottleJanitor.of(Quorate.connector()
                             .callTimeout(Duration.ofSeconds(30))
-                            .build())
+                            .using(admin()))
                     .observe();
 
             assertThat(reassigned("slow")).as("200 s at that rate").isFalse();
@@ -186,9 +186,8 @@ public abstract class ThrottleLeaseCases {
         }
         assertThat(topicJournal.unfinished("c")).containsExactly("p");
 
-        Map<String, ThrottleStatus> restored = ThrottleJanitor.of(Quorate.builder(admin())
-                        .callTimeout(Duration.ofSeconds(30))
-                        .build())
+        Map<String, ThrottleStatus> restored = ThrottleJanitor.of(
+                        Quorate.connector().callTimeout(Duration.ofSeconds(30)).using(admin()))
                 .restore(new Renamed(topicJournal, "c"));
 
         assertThat(restored).containsOnlyKeys("p");
@@ -245,7 +244,7 @@ public abstract class ThrottleLeaseCases {
         set(left);
         awaitConfigs(left);
         ThrottleJanitor janitor = ThrottleJanitor.of(
-                Quorate.builder(admin()).callTimeout(Duration.ofSeconds(30)).build());
+                Quorate.connector().callTimeout(Duration.ofSeconds(30)).using(admin()));
 
         ThrottleReport report = janitor.observe();
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.access;
+package io.quorate.access.internal;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,13 +22,13 @@ import org.apache.kafka.common.resource.ResourceType;
  * Indexes ACLs by principal and resource. A cluster may have 50,000 ACLs, so each is compared only with those whose principal and resource
  * it can share.
  */
-final class AclIndex {
-    static final String ANYBODY = "User:*";
+public final class AclIndex {
+    public static final String ANYBODY = "User:*";
     private static final String ALL = ResourcePattern.WILDCARD_RESOURCE;
 
     private final Map<String, Map<ResourceType, Names>> byPrincipal = new HashMap<>();
 
-    AclIndex(Collection<AclBinding> acls) {
+    public AclIndex(Collection<AclBinding> acls) {
         this(acls, acl -> acl.entry().principal());
     }
 
@@ -40,24 +40,24 @@ final class AclIndex {
     }
 
     /** An index that has every ACL under {@link #ANYBODY}, to ask whether a resource has ACLs at all. */
-    static AclIndex ignoringPrincipals(Collection<AclBinding> acls) {
+    public static AclIndex ignoringPrincipals(Collection<AclBinding> acls) {
         return new AclIndex(acls, acl -> ANYBODY);
     }
 
     /** The ACLs that may match a request that the given ACL also matches. */
-    Stream<AclBinding> overlapping(AclBinding acl) {
+    public Stream<AclBinding> overlapping(AclBinding acl) {
         String principal = acl.entry().principal();
         Stream<String> affected = principal.equals(ANYBODY) ? byPrincipal.keySet().stream() : Stream.of(principal);
         return affected.flatMap(name -> touching(name, acl.pattern())).filter(other -> AclRules.overlap(acl, other));
     }
 
     /** The ACLs of the principal or of {@code User:*} that apply to every resource that the pattern matches. */
-    Stream<AclBinding> covering(String principal, ResourcePattern pattern) {
+    public Stream<AclBinding> covering(String principal, ResourcePattern pattern) {
         return names(principal, pattern.resourceType()).flatMap(names -> names.covering(pattern));
     }
 
     /** The ACLs of the principal or of {@code User:*} that apply to at least one resource that the pattern matches. */
-    Stream<AclBinding> touching(String principal, ResourcePattern pattern) {
+    public Stream<AclBinding> touching(String principal, ResourcePattern pattern) {
         return names(principal, pattern.resourceType())
                 .flatMap(names -> Stream.concat(names.covering(pattern), names.within(pattern)));
     }

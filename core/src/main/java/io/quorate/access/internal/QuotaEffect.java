@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.access;
+package io.quorate.access.internal;
 
 import static org.apache.kafka.common.quota.ClientQuotaEntity.CLIENT_ID;
 import static org.apache.kafka.common.quota.ClientQuotaEntity.IP;
 import static org.apache.kafka.common.quota.ClientQuotaEntity.USER;
 
-import io.quorate.access.AccessStep.ChangeLimit;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ import java.util.TreeSet;
  *
  * <p>The verdict holds whichever other steps are applied, so it does not depend on consents, order or failures.
  */
-final class QuotaEffect {
+public final class QuotaEffect {
     /** Stands for every user, client id or address without a quota of its own. Kafka rejects the empty name. */
     private static final String UNNAMED = "";
 
@@ -68,18 +67,16 @@ final class QuotaEffect {
         }
     }
 
-    QuotaEffect(List<QuotaBackup> quotas, Collection<AccessStep> steps) {
+    public QuotaEffect(List<QuotaBackup> quotas, Collection<QuotaChange> steps) {
         for (QuotaBackup quota : quotas) {
             List<Part> entity = parts(quota.entity());
             quota.limits()
                     .forEach((key, value) ->
                             registerAndGetLimits(key, entity).before.put(entity, new Limit(entity, value)));
         }
-        for (AccessStep step : steps) {
-            if (step instanceof ChangeLimit change) {
-                List<Part> entity = parts(change.entity());
-                registerAndGetLimits(change.key(), entity).changed.put(entity, change.to());
-            }
+        for (QuotaChange change : steps) {
+            List<Part> entity = parts(change.entity());
+            registerAndGetLimits(change.key(), entity).changed.put(entity, change.to());
         }
     }
 
@@ -96,7 +93,7 @@ final class QuotaEffect {
      * Warns if the step sets a quota of a client id that the default user's quota overrides, or creates that overriding quota. Unlike
      * {@link #tightening}, this assumes that all steps are applied.
      */
-    Optional<String> precedenceWarning(ChangeLimit step) {
+    public Optional<String> precedenceWarning(QuotaChange step) {
         Limits limits = registerAndGetLimits(step.key(), List.of());
         List<Part> entity = parts(step.entity());
         Part anybody = new Part(USER, Optional.empty());
@@ -123,7 +120,7 @@ final class QuotaEffect {
     }
 
     /** How the step would tighten a client's limit; empty if it does so for none. */
-    Optional<String> tightening(ChangeLimit step) {
+    public Optional<String> tightening(QuotaChange step) {
         Limits limits = registerAndGetLimits(step.key(), List.of());
         List<Part> entity = parts(step.entity());
         String type = step.entity().containsKey(IP) ? IP : USER;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.backup.cutover;
+package io.quorate.backup.cutover.internal;
 
 import org.apache.kafka.common.TopicPartition;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.backup.cutover;
+package io.quorate.backup.cutover.internal;
 
 import io.quorate.cluster.Observed;
 import java.time.Duration;

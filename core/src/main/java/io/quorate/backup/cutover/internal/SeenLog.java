@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.backup.cutover;
+package io.quorate.backup.cutover.internal;
 
 import io.quorate.cluster.Observed;
 import java.util.Optional;
@@ -13,17 +13,17 @@ import java.util.Optional;
  * @param last the last record before {@code end}; empty if the log holds no records
  */
 public record SeenLog(long start, long firstEnd, long end, Observed<Optional<RecordStamp>> last) {
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return start >= end;
     }
 
     /** Returns the last record; empty if the log has none, or if it could not be read. */
-    Optional<RecordStamp> lastRecord() {
+    public Optional<RecordStamp> lastRecord() {
         return last.orElse(Optional.empty());
     }
 
     /** Returns whether the last offset is known to hold a record rather than a transaction marker. */
-    boolean endsWithRecord() {
+    public boolean endsWithRecord() {
         return lastRecord().filter(record -> record.offset() == end - 1).isPresent();
     }
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.access;
+package io.quorate.access.internal;
 
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,14 +27,14 @@ public record AclCreationOrder(List<AclBinding> missing) {
      * @return the reason for each ACL that must wait; all others may be created, in any order
      */
     public Map<AclBinding, String> findWaiting(Collection<AclBinding> created) {
-        AclGuard guard = new AclGuard(
-                Set.copyOf(created),
-                List.of(),
-                new AccessPlanBasis(new LinkedHashSet<>(missing), Set.of(), _ -> false),
-                AccessState.WithoutAcls.DENIED);
+        Set<AclBinding> existing = Set.copyOf(created);
+        AclIndex absent = new AclIndex(missing.stream()
+                .distinct()
+                .filter(acl -> !existing.contains(acl))
+                .toList());
+        AclOrderRules rules = new AclOrderRules(absent, new AclIndex(List.of()), Set.of());
         Map<AclBinding, String> reasons = new HashMap<>();
-        missing.forEach(acl ->
-                guard.objection(new AccessStep.CreateAcl(acl)).ifPresent(reason -> reasons.put(acl, reason.message())));
+        missing.forEach(acl -> rules.objectionToCreating(acl).ifPresent(reason -> reasons.put(acl, reason.message())));
         return Map.copyOf(reasons);
     }
 }

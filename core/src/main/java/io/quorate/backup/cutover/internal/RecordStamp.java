@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.backup.cutover;
+package io.quorate.backup.cutover.internal;
 
 import java.time.Instant;
 
@@ -13,19 +13,19 @@ import java.time.Instant;
  *     and bit 63 is set for a tombstone
  */
 public record RecordStamp(long offset, Instant timestamp, long checksum) {
-    int keyChecksum() {
+    public int keyChecksum() {
         return (int) (checksum >>> 32) & Integer.MAX_VALUE;
     }
 
-    boolean isTombstone() {
+    public boolean isTombstone() {
         return checksum < 0;
     }
 
-    boolean hasTimestamp() {
+    public boolean hasTimestamp() {
         return !timestamp.isBefore(Instant.EPOCH);
     }
 
-    String describe() {
+    public String describe() {
         return "offset " + offset + " with timestamp " + timestamp;
     }
 }

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.group;
+package io.quorate.group.internal;
 
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal record that describes the log of a partition in which a group has {@linkplain PartitionLag.NoCommit no committed offset}. It is
- * public only because another Quorate package uses it.
+ * The log of a partition in which a group has no committed offset.
  *
  * @param partition the partition
  * @param assigned whether a member of the group owns the partition
