@@ -3,13 +3,13 @@ package io.quorate.config;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.config.ControllerElections;
-import io.quorate.internal.config.ElrImpact;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.risk.ConfigRisk;
+import io.quorate.internal.risk.ElrImpact;
 import io.quorate.internal.risk.OfflineTopics;
 import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.ReadableTimes;

@@ -8,7 +8,7 @@ import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.TopicVisibility;
-import io.quorate.internal.config.ElrImpact;
+import io.quorate.internal.risk.ElrImpact;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.MinIsrReplay;
-import io.quorate.internal.config.ElrImpact;
+import io.quorate.internal.risk.ElrImpact;
 import io.quorate.topic.Risk;
 import java.time.Instant;
 import java.util.List;

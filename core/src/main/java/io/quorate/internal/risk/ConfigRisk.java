@@ -6,7 +6,6 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.EffectiveConfigs;
-import io.quorate.internal.config.ElrImpact;
 import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;

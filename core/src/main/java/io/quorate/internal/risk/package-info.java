@@ -7,6 +7,7 @@
  *       brokers, and {@link UnseenSettingRules} those for values that could not be read.
  *   <li>{@link ReplicaDefaults} judges a topic's change on each broker that has other defaults, and {@link UnreadLeaders} on those whose
  *       defaults are unknown. {@link OfflineTopics} finds the topics without a leader that a write may cost records.
+ *   <li>{@link ElrImpact} finds the partitions whose eligible leader replicas a write of {@code min.insync.replicas} would clear.
  *   <li>{@link InheritedChange} finds the risks of a change of broker defaults for the topics that inherit them, and {@link RecordLoss}
  *       decides from {@link LogFacts} whether existing records would be deleted.
  * </ul>

@@ -15,7 +15,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
-import io.quorate.internal.config.ElrImpact;
+import io.quorate.internal.risk.ElrImpact;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;

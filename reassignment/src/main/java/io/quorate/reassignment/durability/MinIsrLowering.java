@@ -6,7 +6,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.config.ElrImpact;
+import io.quorate.internal.risk.ElrImpact;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.quorate.internal.bugs.DroppedOverrides;
 import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
-import io.quorate.internal.config.ElrImpact;
+import io.quorate.internal.risk.ElrImpact;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Subject;
 import io.quorate.reassignment.durability.internal.DefaultMinIsr;

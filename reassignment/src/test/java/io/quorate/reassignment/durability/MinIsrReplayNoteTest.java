@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.config.ElrImpact;
+import io.quorate.internal.risk.ElrImpact;
 import io.quorate.reassignment.plan.States;
 import java.util.List;
 import java.util.Map;

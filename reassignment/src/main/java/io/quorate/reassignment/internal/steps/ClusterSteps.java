@@ -9,7 +9,7 @@ import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.config.ElrImpact;
+import io.quorate.internal.risk.ElrImpact;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.Section;

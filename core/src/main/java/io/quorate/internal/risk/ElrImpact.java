@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.internal.config;
+package io.quorate.internal.risk;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;

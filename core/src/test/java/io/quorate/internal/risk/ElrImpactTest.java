@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.internal.config;
+package io.quorate.internal.risk;
 
 import static io.quorate.cluster.Clusters.gap;
 import static io.quorate.cluster.Clusters.healthy;
