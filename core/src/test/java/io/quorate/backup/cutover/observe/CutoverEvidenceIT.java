@@ -12,7 +12,6 @@ import io.quorate.Quorate;
 import io.quorate.backup.cutover.CutoverCheck;
 import io.quorate.backup.cutover.CutoverReport;
 import io.quorate.backup.cutover.CutoverRule;
-import io.quorate.backup.cutover.Evidence;
 import io.quorate.backup.cutover.SeenCluster;
 import io.quorate.backup.cutover.TopicMapping;
 import io.quorate.backup.cutover.observe.NumberedRecords.Log;
@@ -311,12 +310,9 @@ class CutoverEvidenceIT {
             Snapshot seen = snapshot(sample);
             Map<String, String> findings = seen.check(Duration.ofMinutes(1));
             for (TopicPartition partition : partitions) {
-                Log original = Evidence.of(seen).logs().original(partition);
-                boolean sound =
-                        NumberedRecords.missed(
-                                        original, 0, Evidence.of(seen).logs().copy(partition), 0)
-                                .stream()
-                                .allMatch(entry -> records.isExpired(partition.topic(), original, entry));
+                Log original = seen.logs().original(partition);
+                boolean sound = NumberedRecords.missed(original, 0, seen.logs().copy(partition), 0).stream()
+                        .allMatch(entry -> records.isExpired(partition.topic(), original, entry));
                 String finding = findings.getOrDefault(partition.toString(), "");
                 counts.merge(
                         sample + (sound ? " sound " : " damaged ") + verdict(finding) + " partitions", 1, Integer::sum);
@@ -325,7 +321,7 @@ class CutoverEvidenceIT {
             Map<String, String> withBudget = seen.check(Duration.ofDays(100));
             Map<Position, Long> resets = new HashMap<>();
             offsets.forEach((position, there) -> {
-                boolean sound = isSound(Evidence.of(seen).logs(), position, there);
+                boolean sound = isSound(seen.logs(), position, there);
                 String finding = findings.getOrDefault(position.subject(), "");
                 counts.merge(
                         sample + (sound ? " sound " : " damaged ") + verdict(finding) + " offsets", 1, Integer::sum);
@@ -356,8 +352,7 @@ class CutoverEvidenceIT {
             String finding = findings.getOrDefault(position.subject(), "");
             counts.merge(sample + " after the printed reset " + verdict(finding), 1, Integer::sum);
             expect(
-                    isSound(Evidence.of(seen).logs(), position, there)
-                            && !verdict(finding).equals("FAIL"),
+                    isSound(seen.logs(), position, there) && !verdict(finding).equals("FAIL"),
                     sample + " " + position + " after a reset to " + there + ": " + finding);
         });
     }
@@ -393,7 +388,7 @@ class CutoverEvidenceIT {
     private Snapshot snapshot(int sample) {
         return Live.until(
                 () -> new Snapshot(read(), observe(source, sample), observe(target, sample)),
-                seen -> Evidence.of(seen).logs().equals(read()),
+                seen -> seen.logs().equals(read()),
                 Duration.ofMinutes(2),
                 seen -> "the logs keep changing");
     }
