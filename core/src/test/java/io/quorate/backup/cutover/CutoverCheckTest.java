@@ -153,6 +153,6 @@ class CutoverCheckTest {
         assertThat(check.check(new SeenCluster(later), new SeenCluster(move.source()), Optional.empty())
                         .observedAt())
                 .isEqualTo(Clusters.NOW);
-        assertThat(later).hasToString("ClusterEvidence later at 2026-11-20T12:00:09Z");
+        assertThat(new SeenCluster(later)).hasToString("SeenCluster later at 2026-11-20T12:00:09Z");
     }
 }
