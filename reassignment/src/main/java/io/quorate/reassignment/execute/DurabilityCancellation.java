@@ -91,7 +91,8 @@ record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaStep
                                     history.requests().orders(),
                                     unrestoredOrders)
                             .runToEnd(history.topicIds(), history.requests()::hasRequested)
-                            .orElseThrow(() -> new OperationInterruptedException("the cancellation of reassignments"))
+                            .orThrowIfStopped(
+                                    () -> new OperationInterruptedException("the cancellation of reassignments"))
                             .isEmpty();
             if (keepsThrottle) {
                 PlanRecords.markIncomplete(session, leftovers.time().now());

@@ -98,7 +98,7 @@ public final class DurabilityExecutor {
         if (!losses.isEmpty()) {
             throw HaltException.rejectedPlan(losses);
         }
-        return start(plan, UUID.randomUUID().toString(), plan.toJson(), Optional.empty());
+        return start(plan, new ParentRun(plan.toJson(), UUID.randomUUID().toString()), Optional.empty());
     }
 
     /**
@@ -108,17 +108,15 @@ public final class DurabilityExecutor {
      * @return the run; empty if there is none
      */
     public Optional<DurabilityExecution> resume() {
-        return executor.unfinished()
-                .flatMap(run -> run.field(UnfinishedRun.DURABILITY)
-                        .map(approved -> new DurabilityExecutor(executor.resuming(run), listener)
-                                .start(
-                                        DurabilityCancellation.isRecordedIn(
-                                                        run.history().state())
-                                                ? planAgain(approved, executor.observeAll())
-                                                : planRemainingSteps(approved),
-                                        run.field(UnfinishedRun.DURABILITY_RUN).orElseThrow(),
-                                        approved,
-                                        Optional.of(run))));
+        return executor.unfinished().flatMap(run -> run.parent().map(parent -> resume(run, parent)));
+    }
+
+    private DurabilityExecution resume(UnfinishedRun step, ParentRun parent) {
+        var resuming = new DurabilityExecutor(executor.resuming(step), listener);
+        DurabilityPlan rest = DurabilityCancellation.isRecordedIn(step.history().state())
+                ? planAgain(parent.approvedPlan(), executor.observeAll())
+                : planRemainingSteps(parent.approvedPlan());
+        return resuming.start(rest, parent, Optional.of(step));
     }
 
     /**
@@ -184,8 +182,7 @@ public final class DurabilityExecutor {
         return state;
     }
 
-    private DurabilityExecution start(
-            DurabilityPlan plan, String runId, String approved, Optional<UnfinishedRun> interrupted) {
+    private DurabilityExecution start(DurabilityPlan plan, ParentRun parent, Optional<UnfinishedRun> interrupted) {
         RunClaims claims = new RunClaims(
                 executor.leftovers().gateway(),
                 "durability run: " + plan.policy().describe());
@@ -195,12 +192,11 @@ public final class DurabilityExecutor {
                     Set.of(),
                     () -> executor.hasUnfinishedRun(plan.clusterId()),
                     executor.leftovers().time());
-            var own = new ReassignmentExecutor(
-                    executor, claims, Map.of(UnfinishedRun.DURABILITY, approved, UnfinishedRun.DURABILITY_RUN, runId));
+            var own = new ReassignmentExecutor(executor, claims, Optional.of(parent));
             DurabilityRun run = new DurabilityRun(plan, own, executor.newControl(), listener);
             interrupted.ifPresent(run::continueFrom);
             return new DurabilityExecution(
-                    runId, run, RunThread.start("quorate-durability-" + plan.clusterId(), claims, run::run));
+                    parent.runId(), run, RunThread.start("quorate-durability-" + plan.clusterId(), claims, run::run));
         } catch (Throwable e) {
             claims.close();
             throw e;

@@ -367,11 +367,11 @@ final class DurabilityRun {
             case ReplicaChange _ ->
                 replicas.planChanges(
                                 steps.stream().map(ReplicaChange.class::cast).toList())
-                        .ifPresent(moves -> throwIfMovesFailed(
+                        .ifFinished(moves -> throwIfMovesFailed(
                                 step, runReassignment(moves, new StepMeter(group, moves.plan(), this::report))));
             case SpreadLeaders leaders -> {
                 replicas.planReorder(leaders)
-                        .ifPresent(moves -> runReassignment(moves, event -> {
+                        .ifFinished(moves -> runReassignment(moves, event -> {
                             if (event instanceof ReassignmentEvent.Holding holding) {
                                 reportWaiting(holding.reasons());
                             }

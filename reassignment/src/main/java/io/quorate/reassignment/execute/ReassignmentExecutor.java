@@ -174,7 +174,7 @@ public final class ReassignmentExecutor {
     private final Duration pollInterval;
     private final Duration stallTimeout;
     private final StartCheck startCheck;
-    private final Map<String, String> durabilityRunFields;
+    private final Optional<ParentRun> parent;
 
     /** Holds claims only in the copy of the executor that is made for one run, never in the shared executor. */
     private final RunClaims claims;
@@ -190,25 +190,20 @@ public final class ReassignmentExecutor {
         this.stallTimeout = builder.stallTimeout;
         this.startCheck = new StartCheck(
                 gateway, builder.throttles, builder.journal, leftovers, builder.foreign, builder.throttle.isPresent());
-        this.durabilityRunFields = Map.of();
+        this.parent = Optional.empty();
         this.claims = new RunClaims(gateway, "reassignment");
     }
 
     /** The executor of one run, which stops as soon as its claim is lost. */
-    ReassignmentExecutor(ReassignmentExecutor shared, RunClaims claims, Map<String, String> durabilityRunFields) {
-        this(
-                shared,
-                shared.leftovers.guarded(claims::beforePoll, claims::beforeWrite),
-                shared.rates,
-                durabilityRunFields,
-                claims);
+    ReassignmentExecutor(ReassignmentExecutor shared, RunClaims claims, Optional<ParentRun> parent) {
+        this(shared, shared.leftovers.guarded(claims::beforePoll, claims::beforeWrite), shared.rates, parent, claims);
     }
 
     private ReassignmentExecutor(
             ReassignmentExecutor shared,
             Leftovers leftovers,
             RunRates rates,
-            Map<String, String> durabilityRunFields,
+            Optional<ParentRun> parent,
             RunClaims claims) {
         this.claims = claims;
         this.leftovers = leftovers;
@@ -219,7 +214,7 @@ public final class ReassignmentExecutor {
         this.pollInterval = shared.pollInterval;
         this.stallTimeout = shared.stallTimeout;
         this.startCheck = shared.startCheck;
-        this.durabilityRunFields = durabilityRunFields;
+        this.parent = parent;
     }
 
     /**
@@ -273,7 +268,7 @@ public final class ReassignmentExecutor {
                 own.takeAtStart(brokers, () -> hasUnfinishedRun(plan.clusterId()), leftovers.time());
             }
             // Once the claim is held, read the cluster again: the earlier state may show another tool's run.
-            ReassignmentRun run = new ReassignmentExecutor(this, own, Map.of())
+            ReassignmentRun run = new ReassignmentExecutor(this, own, Optional.empty())
                     .prepare(
                             plan,
                             planId,
@@ -316,7 +311,7 @@ public final class ReassignmentExecutor {
             }
         }
         return unfinished.map(run -> {
-            if (run.field(UnfinishedRun.DURABILITY).isPresent()) {
+            if (run.parent().isPresent()) {
                 throw HaltException.rejectedPlan(HaltException.problemsOf(
                         Problem.Kind.CONFLICT,
                         List.of("The unfinished run is a durability run. Call resumeDurability().")));
@@ -346,7 +341,7 @@ public final class ReassignmentExecutor {
                 this,
                 leftovers,
                 RunRates.of(run.history().state()).map(rates::orElse).orElse(rates),
-                durabilityRunFields,
+                parent,
                 claims);
     }
 
@@ -456,7 +451,8 @@ public final class ReassignmentExecutor {
             var keeper = new ThrottleKeeper(
                     new WaitingThrottles(owned.throttles(), control.logins()), session, rates, control, reporter);
             keeper.watch(found.throttles());
-            Map<String, String> fields = new TreeMap<>(durabilityRunFields);
+            Map<String, String> fields = new TreeMap<>();
+            parent.map(ParentRun::toFields).ifPresent(fields::putAll);
             fields.put(RunRates.FIELD, rates.toJson());
             var receivers =
                     new ReceiverGuard(waiting, control.time(), plan.request().dataLossAllowedOn());

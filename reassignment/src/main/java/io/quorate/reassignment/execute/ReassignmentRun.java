@@ -4,7 +4,6 @@ package io.quorate.reassignment.execute;
 import io.quorate.claim.ClaimException;
 import io.quorate.error.JournalInUseException;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.observe.ClusterObservationException;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
@@ -24,7 +23,6 @@ import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.moves.Route;
-import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.Cordons;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.LogDirPlacement;
@@ -34,6 +32,7 @@ import io.quorate.reassignment.internal.run.ReassignmentRequests;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.internal.run.RunHistory;
+import io.quorate.reassignment.internal.run.Stoppable;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.plan.PlacementBroker;
@@ -56,7 +55,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +88,7 @@ final class ReassignmentRun {
     private final Map<String, String> storedPlanFields;
 
     private final BrokerWatch brokers;
+    private final OnlineBrokers online;
     private final BrokerDrain drain;
     private final LogDirPlacement logDirs;
     private final List<String> facts = new ArrayList<>();
@@ -146,6 +145,7 @@ final class ReassignmentRun {
                         .map(PlacementBroker::id)
                         .toList(),
                 context.limits().brokerGrace());
+        this.online = new OnlineBrokers(context, brokers);
         this.table = table;
         this.hasAdopted = !table.adopted().isEmpty() || !takeover.logDirCopies().isEmpty();
         this.goal = new GoalCheck(context, facts);
@@ -222,58 +222,72 @@ final class ReassignmentRun {
                 keepsCordon || (hasStarted && !isUndone), context.reporter().writes());
     }
 
+    /** Carries out the plan and cleans up, unless the run loses its journal or its claim. It then changes nothing more. */
     private Ending runAndCleanUp() {
         try {
-            Outcome outcome;
-            Optional<RuntimeException> failure = Optional.empty();
-            try {
-                outcome = carryOut();
-                if (outcome == Outcome.DETACHED) {
-                    CallerRequests.journal(context);
-                }
-            } catch (JournalInUseException | ClaimException e) {
-                // If the run has given up on a failed login, report that as the cause. Otherwise rethrow to the
-                // handlers below.
-                return Ending.afterFailedLogin(
-                        context, context.control().logins().givenUpReason().orElseThrow(() -> e));
-            } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
-                failure = Optional.of(HaltException.from("running a reassignment", e));
-                Optional<Reason> login = context.control().logins().givenUpReason();
-                if (login.isPresent()) {
-                    return Ending.afterFailedLogin(context, login.get());
-                } else if (context.control().hasLostSight(e)
-                        || new OwnershipGuard(context.journal(), context.control()).mayHaveBeenReplaced(e)) {
-                    // The copies may be healthy, or belong to another process by now, so they are left running.
-                    // Check the claim first: a suspended process sees a timeout, but its user must learn that the
-                    // claim is lost.
-                    context.claims().requireHeld();
-                    CallerRequests.journalAfterFailure(context);
-                    return Ending.leftRunning(failure);
-                }
-                context.control().setCopying(false);
-                // Before and after: the cancellation can take long, and the process may be killed meanwhile.
-                CallerRequests.journalAfterFailure(context);
-                boolean allCancelled = cancelInFlightAfterFailure();
-                CallerRequests.journalAfterFailure(context);
-                if (!allCancelled && context.control().requested() == Stop.DETACH) {
-                    return Ending.leftRunning(failure);
-                }
-                // A deliberate halt that leaves nothing in flight is INCOMPLETE. Everything else is FAILED.
-                outcome = allCancelled && e instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED;
-            }
-            List<String> owed = cleanUp(outcome, failure);
-            if (outcome == Outcome.INCOMPLETE) {
-                IncompleteMark.write(
-                        context, latecomers.combineWith(table, context.plan()).requests());
-            }
-            return new Ending(outcome, owed, failure);
+            return carryOutAndEnd();
         } catch (JournalInUseException e) {
-            // The run may change nothing more. The process that fenced it cleans up only if it reads the same journal.
+            // The process that fenced the run cleans up only if it reads the same journal.
             return new Ending(Outcome.FAILED, FencedRun.describeLeftovers(context.journal()), Optional.of(e));
         } catch (ClaimException e) {
             CallerRequests.journalAfterFailure(context);
             return Ending.leftRunning(Optional.of(e));
         }
+    }
+
+    private Ending carryOutAndEnd() {
+        Outcome outcome;
+        try {
+            outcome = carryOut();
+            if (outcome == Outcome.DETACHED) {
+                CallerRequests.journal(context);
+            }
+        } catch (JournalInUseException | ClaimException e) {
+            // If the run has given up on a failed login, that is the cause. Otherwise runAndCleanUp handles the error.
+            return Ending.afterFailedLogin(
+                    context, context.control().logins().givenUpReason().orElseThrow(() -> e));
+        } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
+            return endAfterFailure(e);
+        }
+        return cleanUpAndEnd(outcome, Optional.empty());
+    }
+
+    /** Cancels the copies in flight and cleans up, unless the run can no longer judge them or reach the cluster. */
+    private Ending endAfterFailure(Throwable error) {
+        Optional<RuntimeException> failure = Optional.of(HaltException.from("running a reassignment", error));
+        Optional<Reason> login = context.control().logins().givenUpReason();
+        if (login.isPresent()) {
+            return Ending.afterFailedLogin(context, login.get());
+        }
+        if (context.control().hasLostSight(error)
+                || new OwnershipGuard(context.journal(), context.control()).mayHaveBeenReplaced(error)) {
+            // The copies may be healthy, or belong to another process by now, so they are left running.
+            // Check the claim first: a suspended process sees a timeout, but its user must learn that the
+            // claim is lost.
+            context.claims().requireHeld();
+            CallerRequests.journalAfterFailure(context);
+            return Ending.leftRunning(failure);
+        }
+        context.control().setCopying(false);
+        // Before and after: the cancellation can take long, and the process may be killed meanwhile.
+        CallerRequests.journalAfterFailure(context);
+        boolean allCancelled = cancelInFlightAfterFailure();
+        CallerRequests.journalAfterFailure(context);
+        if (!allCancelled && context.control().requested() == Stop.DETACH) {
+            return Ending.leftRunning(failure);
+        }
+        // A deliberate halt that leaves nothing in flight is INCOMPLETE. Everything else is FAILED.
+        return cleanUpAndEnd(
+                allCancelled && error instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED, failure);
+    }
+
+    private Ending cleanUpAndEnd(Outcome outcome, Optional<RuntimeException> failure) {
+        List<String> owed = cleanUp(outcome, failure);
+        if (outcome == Outcome.INCOMPLETE) {
+            IncompleteMark.write(
+                    context, latecomers.combineWith(table, context.plan()).requests());
+        }
+        return new Ending(outcome, owed, failure);
     }
 
     private Outcome carryOut() {
@@ -334,9 +348,9 @@ final class ReassignmentRun {
     private Optional<Outcome> carryOutStopRequest() {
         Stop requested = context.control().requested();
         if (requested == Stop.ABANDON) {
-            Optional<List<String>> left = cancelInFlight();
-            left.ifPresent(facts::addAll);
-            return Optional.of(left.isPresent() ? Outcome.CANCELLED : Outcome.DETACHED);
+            Stoppable<List<String>> continuing = cancelInFlight();
+            continuing.ifFinished(facts::addAll);
+            return Optional.of(continuing.map(_ -> Outcome.CANCELLED).orIfStopped(Outcome.DETACHED));
         }
         return requested == Stop.DETACH
                 ? Optional.of(Outcome.DETACHED)
@@ -351,38 +365,44 @@ final class ReassignmentRun {
         context.control().setCopying(logDirs.isCopying());
         boolean leadersMeetGoal = goal.electLeaders(table);
         context.reporter().enter(ReassignmentPhase.MOVING_LOG_DIRS);
-        Optional<List<String>> logDirRefusals = logDirs.run();
-        // No list at all means that the run was stopped. An empty list means that no log dir move was refused.
-        if (logDirRefusals.isEmpty()) {
+        if (!(logDirs.run() instanceof Stoppable.Finished(List<String> logDirRefusals))) {
             return carryOutStopRequest().orElse(Outcome.DRAINED);
         }
-        facts.addAll(logDirRefusals.get());
+        facts.addAll(logDirRefusals);
         context.reporter().enter(ReassignmentPhase.CHECKING);
-        Optional<BrokerDrain.Remainder> remainder = moveRemainingReplicas();
-        boolean allVisible = goal.checkVisibility(table);
-        remainder.ifPresent(found -> facts.addAll(found.facts()));
-        remainder
-                .filter(found -> allVisible)
-                .ifPresent(found -> emptied.addAll(Route.without(drain.leaving(), found.inUse())));
+        boolean noReplicaMisplaced = emptyForbiddenBrokers();
         // A recreated topic exists without the planned replicas. A drain has checked the new topic as well.
         boolean hasUncheckedRecreatedTopic =
                 table.count(MoveState.SKIPPED_RECREATED) > 0 && drain.leaving().isEmpty();
-        // Without a remainder, either the goal forbids no broker, which is fine, or the check was aborted.
-        boolean noReplicaMisplaced =
-                remainder.map(BrokerDrain.Remainder::isEmpty).orElse(!drain.applies());
-        boolean movesSucceeded = noMoveFailed()
-                && leadersMeetGoal
-                && !hasUncheckedRecreatedTopic
-                && logDirRefusals.get().isEmpty();
+        boolean movesSucceeded =
+                noMoveFailed() && leadersMeetGoal && !hasUncheckedRecreatedTopic && logDirRefusals.isEmpty();
         boolean goalMet = movesSucceeded && noReplicaMisplaced && emptyLogDir() && checkPlacement();
         boolean endsOnDrainRequest = movesSucceeded && context.control().requested() == Stop.DRAIN;
         return carryOutStopRequest()
                 .orElse(goalMet ? Outcome.COMPLETED : endsOnDrainRequest ? Outcome.DRAINED : Outcome.INCOMPLETE);
     }
 
+    /** Returns whether no replica is left on a broker where the goal forbids it. Also checks for hidden topics, whatever the goal. */
+    private boolean emptyForbiddenBrokers() {
+        if (!drain.applies()) {
+            goal.checkVisibility(table);
+            return true;
+        }
+        Stoppable<BrokerDrain.Remainder> checked = moveRemainingReplicas();
+        boolean allVisible = goal.checkVisibility(table);
+        if (!(checked instanceof Stoppable.Finished(BrokerDrain.Remainder remainder))) {
+            return false;
+        }
+        facts.addAll(remainder.facts());
+        if (allVisible) {
+            emptied.addAll(Route.without(drain.leaving(), remainder.inUse()));
+        }
+        return remainder.isEmpty();
+    }
+
     private boolean emptyLogDir() {
         return !(context.plan().request().goal() instanceof ReassignmentGoal.EmptyLogDir dir)
-                || new LogDirDrain(context, dir, logDirs, this::online).run(facts);
+                || new LogDirDrain(context, dir, logDirs, online::readOrLastKnown).run(facts);
     }
 
     private boolean checkPlacement() {
@@ -399,18 +419,15 @@ final class ReassignmentRun {
 
     private void cordonLeavingBrokers() {
         if (!drain.leaving().isEmpty()) {
-            context.control().retryUntilAnswered("cordoning brokers", () -> cordons.cordonLeavingBrokers(readOnline()));
+            context.control()
+                    .retryUntilAnswered("cordoning brokers", () -> cordons.cordonLeavingBrokers(online.read()));
         }
     }
 
     /**
      * Checks that no replica is left on a broker where the goal forbids it, and moves those that have landed there since the plan was made.
-     * Empty if the goal forbids no broker, or the run was aborted.
      */
-    private Optional<BrokerDrain.Remainder> moveRemainingReplicas() {
-        if (!drain.applies()) {
-            return Optional.empty();
-        }
+    private Stoppable<BrokerDrain.Remainder> moveRemainingReplicas() {
         // A leaving broker that was offline at the start may have come back since.
         cordonLeavingBrokers();
         drain.awaitOtherReassignments();
@@ -423,7 +440,7 @@ final class ReassignmentRun {
                                 .retryUntilAnswered(
                                         "checking that brokers are empty", () -> drain.remainder(table, replacements)),
                         found -> found.map(left -> left.isEmpty() || !moveLatecomers(left.moves()))
-                                .orElse(true));
+                                .orIfStopped(true));
     }
 
     /** Moves partitions that the plan did not list. Returns false if the run was stopped before all of these moves were settled. */
@@ -460,8 +477,8 @@ final class ReassignmentRun {
         return Outcome.CANCELLED;
     }
 
-    /** Returns a sentence for each copy that continues. Empty if a detach or an interrupt has cut the cancellation short. */
-    private Optional<List<String>> cancelInFlight() {
+    /** Returns a sentence for each copy that continues. A detach or an interrupt cuts the cancellation short. */
+    private Stoppable<List<String>> cancelInFlight() {
         MoveTable all = latecomers.combineWith(table, context.plan());
         // If the cancellation throws, any move that is not settled may have a copy running.
         uncancelled = InFlightCancellation.unsettled(all);
@@ -483,7 +500,7 @@ final class ReassignmentRun {
     private boolean cancelInFlightAfterFailure() {
         try {
             List<String> left = cancelInFlight()
-                    .orElse(List.of(
+                    .orIfStopped(List.of(
                             "The run was closed or interrupted before its reassignments in flight were cancelled."));
             facts.addAll(left);
             return left.isEmpty();
@@ -498,7 +515,7 @@ final class ReassignmentRun {
 
     private List<String> cleanUp(Outcome outcome, Optional<RuntimeException> failure) {
         Set<Integer> retired = outcome == Outcome.COMPLETED ? emptied : Set.of();
-        Cleanup cleanup = new Cleanup(context, this::online, retired, uncancelled);
+        Cleanup cleanup = new Cleanup(context, online::readOrLastKnown, retired, uncancelled);
         List<String> pending = switch (outcome) {
             case DETACHED -> List.of();
             case COMPLETED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.FINISHED));
@@ -522,24 +539,6 @@ final class ReassignmentRun {
             context.throttle().checkWatched();
         }
         return pending;
-    }
-
-    /** For the cleanup: if the brokers cannot be listed, the last known ones. */
-    private Set<Integer> online() {
-        try {
-            return readOnline();
-        } catch (ClusterObservationException | KafkaException e) {
-            if (!CallErrors.isRetriable(e)) {
-                throw e;
-            }
-            LOGGER.debug("Could not determine which brokers are online", e);
-            return brokers.online();
-        }
-    }
-
-    private Set<Integer> readOnline() {
-        brokers.recordPoll(context.gateway().observe(Set.of(), name -> false).onlineBrokers(), context.nanos());
-        return brokers.online();
     }
 
     private void enter(ReassignmentPhase phase) {

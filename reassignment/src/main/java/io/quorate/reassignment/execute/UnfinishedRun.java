@@ -28,10 +28,6 @@ import org.apache.kafka.common.TopicPartition;
  * @param stored the rest of its plan, see {@code StoredPlan.forJournal}
  */
 record UnfinishedRun(String planId, String stored, RunHistory history) {
-    // The fields that a durability run adds to the stored plan of each step.
-    static final String DURABILITY = "durability";
-    static final String DURABILITY_RUN = "durabilityRunId";
-
     /** Stops a standby process from repeating forever a rollback that fails although its brokers are online. */
     private static final int MAX_INCOMPLETE_ROLLBACKS = 3;
 
@@ -79,7 +75,7 @@ record UnfinishedRun(String planId, String stored, RunHistory history) {
             }
         }
         return rollbacks.stream()
-                .filter(run -> run.field(DURABILITY).isEmpty() && run.canFinishRollback(cluster.get()))
+                .filter(run -> run.parent().isEmpty() && run.canFinishRollback(cluster.get()))
                 .findFirst();
     }
 
@@ -108,7 +104,13 @@ record UnfinishedRun(String planId, String stored, RunHistory history) {
         return hasWorkLeft ? originals : List.of();
     }
 
-    Optional<String> field(String name) {
+    /** Returns the durability run that this run is a step of, if any. */
+    Optional<ParentRun> parent() {
+        return field(ParentRun.PLAN_FIELD)
+                .map(plan -> new ParentRun(plan, field(ParentRun.RUN_ID_FIELD).orElseThrow()));
+    }
+
+    private Optional<String> field(String name) {
         return StoredPlanJson.read(stored, json -> json.get(name).mapIfPresent(JsonTree::text));
     }
 }

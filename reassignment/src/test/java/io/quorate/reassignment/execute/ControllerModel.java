@@ -17,6 +17,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
+import io.quorate.reassignment.internal.run.ReplicaTarget;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.States;
 import java.time.Duration;
@@ -336,7 +337,8 @@ final class ControllerModel implements ModelGateway {
 
     @Override
     public Map<TopicPartition, KafkaException> reassign(
-            Map<TopicPartition, Optional<List<Integer>>> targets, FactorChange factorChange) {
+            Map<TopicPartition, ReplicaTarget> request, FactorChange factorChange) {
+        var targets = HarmModel.asKafkaGetsThem(request);
         assertThat(targets).as("a request for nothing").isNotEmpty();
         submitted += targets.size();
         harms.recordAttempt(targets);

@@ -69,13 +69,18 @@ class DurabilityAdoptionTest {
                 .toList();
         var steps = new ReplicaSteps(
                 cluster, new RunControl(time, Duration.ofMinutes(1), Duration.ofMillis(250)), Set.of());
-        assertThat(steps.planChanges(changes).orElseThrow().adopted())
+        assertThat(steps.planChanges(changes)
+                        .orThrowIfStopped(IllegalStateException::new)
+                        .adopted())
                 .extracting(OngoingReassignment::target)
                 .containsExactly(List.of(1, 2));
 
         cluster.meddle("orders", 0, List.of(1, 3));
 
-        assertThat(steps.planChanges(changes).orElseThrow().adopted()).isEmpty();
+        assertThat(steps.planChanges(changes)
+                        .orThrowIfStopped(IllegalStateException::new)
+                        .adopted())
+                .isEmpty();
     }
 
     private DurabilityPlan plan() {

@@ -2,14 +2,17 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.cluster.Topic;
+import io.quorate.reassignment.internal.run.ReplicaTarget;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -134,6 +137,14 @@ final class HarmModel {
     void recordAttempt(Map<TopicPartition, Optional<List<Integer>>> targets) {
         targets.forEach((name, target) -> target.ifPresent(
                 nodes -> attempted.computeIfAbsent(name, _ -> new HashSet<>()).add(Set.copyOf(nodes))));
+    }
+
+    /** Returns the replicas of each target; none for a cancellation. */
+    static Map<TopicPartition, Optional<List<Integer>>> asKafkaGetsThem(Map<TopicPartition, ReplicaTarget> request) {
+        Map<TopicPartition, Optional<List<Integer>>> targets = new LinkedHashMap<>();
+        request.forEach(
+                (name, target) -> targets.put(name, target.toAdmin().map(NewPartitionReassignment::targetReplicas)));
+        return targets;
     }
 
     void beforeReassignment(TopicPartition name, PartitionModel partition, List<Integer> target) {

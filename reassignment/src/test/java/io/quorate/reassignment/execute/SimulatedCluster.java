@@ -18,6 +18,7 @@ import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
+import io.quorate.reassignment.internal.run.ReplicaTarget;
 import io.quorate.reassignment.internal.throttle.ConfigChange;
 import io.quorate.reassignment.internal.throttle.ThrottleGateway;
 import io.quorate.reassignment.plan.LogDirMove;
@@ -165,7 +166,8 @@ final class SimulatedCluster implements ModelGateway {
 
     @Override
     public Map<TopicPartition, KafkaException> reassign(
-            Map<TopicPartition, Optional<List<Integer>>> targets, FactorChange factorChange) {
+            Map<TopicPartition, ReplicaTarget> request, FactorChange factorChange) {
+        var targets = HarmModel.asKafkaGetsThem(request);
         assertThat(targets).as("a request for nothing").isNotEmpty();
         return write(targets.keySet(), () -> {
             targets.forEach((partition, target) -> {

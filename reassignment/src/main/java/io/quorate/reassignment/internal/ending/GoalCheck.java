@@ -15,6 +15,7 @@ import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.LeaderElection;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.internal.run.Stoppable;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.internal.placement.GoalRules;
@@ -51,12 +52,14 @@ public record GoalCheck(RunContext context, List<String> facts) {
         if (request.goal() instanceof ReassignmentGoal.ExplicitTarget && !anyMissing) {
             return true;
         }
-        TopicVisibility visibility = context.control()
-                .retryUntilAnswered("checking for hidden topics", context.gateway()::topicVisibility)
-                .orElse(null);
-        // Null means that the run was aborted. Without a gap, no topic is known to be hidden.
-        if (visibility == null || visibility.gap().isEmpty()) {
-            return visibility != null;
+        Stoppable<TopicVisibility> read =
+                context.control().retryUntilAnswered("checking for hidden topics", context.gateway()::topicVisibility);
+        if (!(read instanceof Stoppable.Finished(TopicVisibility visibility))) {
+            return false;
+        }
+        // Without a gap, no topic is known to be hidden.
+        if (visibility.gap().isEmpty()) {
+            return true;
         }
         // A topic that became hidden is missing from listings, just as a deleted one is.
         boolean plannedIsHidden = anyMissing

@@ -17,16 +17,17 @@ import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.ClusterGateway.FactorChange;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.OrderRestoration;
+import io.quorate.reassignment.internal.run.ReplicaTarget;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunControl.PollResult;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
+import io.quorate.reassignment.internal.run.Stoppable;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -94,17 +95,17 @@ public final class InFlightCancellation {
      * A detach or an interrupt cuts it short, and any of them may then still be in flight; {@link #runToEnd} tells that apart.
      */
     public Map<TopicPartition, String> run(Map<String, Uuid> topics, Predicate<OngoingReassignment> mine) {
-        return runToEnd(topics, mine).orElse(Map.of());
+        return runToEnd(topics, mine).orIfStopped(Map.of());
     }
 
-    /** The same as {@link #run}, but empty if the cancellation was cut short. */
-    public Optional<Map<TopicPartition, String>> runToEnd(
+    /** The same as {@link #run}, but tells whether the cancellation was cut short. */
+    public Stoppable<Map<TopicPartition, String>> runToEnd(
             Map<String, Uuid> topics, Predicate<OngoingReassignment> mine) {
         Map<TopicPartition, String> left = new LinkedHashMap<>();
         // The run has usually been asked to stop already, so only a detach ends this wait early.
         boolean ended = control.until(
                 WHAT, missing -> {}, () -> pollAndCancel(topics, mine, left), () -> control.requested() == Stop.DETACH);
-        return ended ? Optional.of(left) : Optional.empty();
+        return ended ? new Stoppable.Finished<>(left) : new Stoppable.Stopped<>();
     }
 
     /** Returns the partitions that may have a copy running, as far as the table knows. */
@@ -119,15 +120,15 @@ public final class InFlightCancellation {
             Map<String, Uuid> topics, Predicate<OngoingReassignment> mine, Map<TopicPartition, String> left) {
         ClusterState state = gateway.observe(SECTIONS, topics::containsKey);
         List<String> missing = RunControl.describeGapsOrHalt(state.topics(), state.reassignments());
-        Map<TopicPartition, Optional<List<Integer>>> cancel = new LinkedHashMap<>();
+        Map<TopicPartition, ReplicaTarget> cancel = new LinkedHashMap<>();
         left.clear();
         for (OngoingReassignment ongoing : state.reassignments().orElse(List.of())) {
             Uuid topicId = topics.get(ongoing.partition().topic());
             if (topicId != null && mine.test(ongoing)) {
                 String what = ongoing.partition() + " is still being reassigned to " + ongoing.target();
                 if (mayBeCancelled(state, topicId, ongoing)) {
-                    // An empty target cancels. The partition is awaited until a poll no longer lists it.
-                    cancel.put(ongoing.partition(), Optional.empty());
+                    // The partition is awaited until a poll no longer lists it.
+                    cancel.put(ongoing.partition(), new ReplicaTarget.Cancel());
                     missing.add(what);
                     if (restoration.isNeededAfter(ongoing)) {
                         sent.put(ongoing.partition(), ongoing);

@@ -328,7 +328,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                     return unwanted;
                 })
                 // Nobody else has this control, so only an interrupt cuts it short. The earlier run stays resumable.
-                .orElseThrow(
+                .orThrowIfStopped(
                         () -> new OperationInterruptedException("the cancellation of an earlier run's reassignments"));
         left.keySet().forEach(partition -> fates.put(partition, Fate.CONTINUES));
     }

@@ -10,6 +10,7 @@ import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.run.LogDirPlacement;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.internal.run.Stoppable;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -20,12 +21,12 @@ import io.quorate.reassignment.plan.internal.targeted.MetadataLogWarning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads back that a log dir is empty, and moves the replicas that were created in it during the run. It sets no cordon: Kafka refuses to
@@ -83,8 +84,7 @@ public record LogDirDrain(
         // An empty log dir attracts the next new replica, so the check comes after the cleanup, as the last request of
         // the run.
         context.control().retryUntilAnswered(ACTIVITY, () -> context.throttle().release(online));
-        Reading reading = observe();
-        if (reading == null) {
+        if (!(observe() instanceof Stoppable.Finished(Reading reading))) {
             return new Round(false, true, List.of());
         }
         ClusterState state = reading.state();
@@ -142,7 +142,7 @@ public record LogDirDrain(
                 state.clusterId(), ReplicaMap.of(state), context.plan().request());
         placement.add(rest.logDirMoves());
         List<String> obstacles =
-                new ArrayList<>(placement.run().orElse(List.of("The run was stopped before it had moved them")));
+                new ArrayList<>(placement.run().orIfStopped(List.of("The run was stopped before it had moved them")));
         rest.problems().forEach(problem -> obstacles.add(problem.describe()));
         return new Round(
                 false,
@@ -154,8 +154,8 @@ public record LogDirDrain(
                         .toList());
     }
 
-    /** Waits until the broker reports its log dirs. Returns null if the run is told to end first. */
-    private @Nullable Reading observe() {
+    /** Waits until the broker reports its log dirs. */
+    private Stoppable<Reading> observe() {
         AtomicReference<Reading> seen = new AtomicReference<>();
         Supplier<RunControl.PollResult> poll = () -> {
             boolean isOnline = context.gateway()
@@ -176,8 +176,8 @@ public record LogDirDrain(
             return missing.isEmpty() ? result : result.causedByGapsOf(state.topics(), state.logDirs());
         };
         return context.control().until(ACTIVITY, context.reporter()::reportHolding, poll, context.control()::isAborted)
-                ? seen.get()
-                : null;
+                ? new Stoppable.Finished<>(Objects.requireNonNull(seen.get()))
+                : new Stoppable.Stopped<>();
     }
 
     private List<TopicPartition> readIncomingCopies() {

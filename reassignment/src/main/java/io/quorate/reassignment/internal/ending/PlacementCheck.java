@@ -179,7 +179,7 @@ public final class PlacementCheck {
         List<String> violations = control.retry(
                 MAX_POLLS,
                 () -> control.retryUntilAnswered(ACTIVITY, () -> violations(topics))
-                        .orElse(List.of("The run was stopped before its goal was checked")),
+                        .orIfStopped(List.of("The run was stopped before its goal was checked")),
                 found -> found.isEmpty() || control.isAborted());
         List<String> facts = new ArrayList<>(violations.subList(0, Math.min(violations.size(), MAX_FACTS)));
         if (!violations.isEmpty()) {

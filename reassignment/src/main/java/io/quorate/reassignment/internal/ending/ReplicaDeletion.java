@@ -38,7 +38,7 @@ record ReplicaDeletion(RunContext context, double maxUsage) {
         RunControl control = context.control();
         long began = context.nanos();
         long delay =
-                control.retryUntilAnswered(ACTIVITY, () -> delayMillis(sources)).orElse(0L);
+                control.retryUntilAnswered(ACTIVITY, () -> delayMillis(sources)).orIfStopped(0L);
         context.reporter().reportHolding(List.of(ACTIVITY + " (" + DELAY + "=" + delay + ")"));
         control.retry(
                 Integer.MAX_VALUE,
@@ -53,11 +53,11 @@ record ReplicaDeletion(RunContext context, double maxUsage) {
         return context.control()
                 .retryUntilAnswered(
                         ACTIVITY, () -> observe(Section.LOG_DIRS).logDirs().orElse(Map.of()))
-                .filter(dirs -> dirs.keySet().containsAll(sources)
+                .map(dirs -> dirs.keySet().containsAll(sources)
                         && sources.stream()
                                 .flatMap(broker -> dirs.getOrDefault(broker, List.of()).stream())
                                 .allMatch(dir -> DiskSpace.of(dir).roomUpTo(maxUsage) >= 0))
-                .isPresent();
+                .orIfStopped(false);
     }
 
     /** Assumes Kafka's default if the configs may not be read. */

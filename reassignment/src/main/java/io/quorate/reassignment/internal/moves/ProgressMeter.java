@@ -39,8 +39,15 @@ public final class ProgressMeter {
     private final Map<Integer, Flows> brokers = new TreeMap<>();
     private final Flow all = new Flow();
     private final Map<Integer, Copy> copies = new HashMap<>();
-    /** In a rollback, the brokers that were seen to lack each partition. The others never lost it. Empty outside a rollback. */
-    private final Optional<Map<Integer, Set<Integer>>> lacking;
+    /** In a rollback, the brokers that were seen to lack each partition. The others never lost it. */
+    private final Map<Integer, Set<Integer>> lacking = new HashMap<>();
+
+    private final Direction direction;
+
+    private enum Direction {
+        FORWARD,
+        ROLLBACK
+    }
 
     private long growth;
 
@@ -86,12 +93,12 @@ public final class ProgressMeter {
             boolean fallsBehind) {}
 
     public ProgressMeter(MoveTable table) {
-        this(table, Optional.empty());
+        this(table, Direction.FORWARD);
     }
 
-    private ProgressMeter(MoveTable table, Optional<Map<Integer, Set<Integer>>> lacking) {
+    private ProgressMeter(MoveTable table, Direction direction) {
         this.table = table;
-        this.lacking = lacking;
+        this.direction = direction;
         this.copied = new long[table.size()];
         for (int move = 0; move < table.size(); move++) {
             addExpectedBytes(move, table.route(move), partitionSize(move));
@@ -100,7 +107,7 @@ public final class ProgressMeter {
 
     /** Starts from what the run has copied, and adds only what must be copied back. */
     public static ProgressMeter rollingBack(MoveTable table, Optional<ReassignmentProgress> reached) {
-        ProgressMeter meter = new ProgressMeter(table, Optional.of(new HashMap<>()));
+        ProgressMeter meter = new ProgressMeter(table, Direction.ROLLBACK);
         reached.ifPresent(forward -> {
             meter.all.carry(forward.copied().bytes());
             for (BrokerProgress broker : forward.brokers()) {
@@ -113,16 +120,16 @@ public final class ProgressMeter {
 
     /** Notes which replicas a rollback must copy back. */
     public void recordReplicasToCopyBack(ObservedMove observed) {
-        lacking.ifPresent(all -> {
+        if (direction == Direction.ROLLBACK) {
             int move = observed.number();
             // Takes the move's bytes out of the totals, and adds them again below for the updated set of brokers.
             addExpectedBytes(move, observed.route(), -partitionSize(move));
-            Set<Integer> nodes = all.computeIfAbsent(move, _ -> new HashSet<>());
+            Set<Integer> nodes = lacking.computeIfAbsent(move, _ -> new HashSet<>());
             nodes.addAll(
                     Route.without(observed.route().to(), observed.partition().replicas()));
             observed.ongoing().ifPresent(ongoing -> nodes.addAll(ongoing.adding()));
             addExpectedBytes(move, observed.route(), partitionSize(move));
-        });
+        }
     }
 
     private long partitionSize(int move) {
@@ -148,8 +155,8 @@ public final class ProgressMeter {
 
     private List<Integer> adding(int move, Route route) {
         return Route.without(route.to(), route.from()).stream()
-                .filter(node -> lacking.isEmpty()
-                        || lacking.get().getOrDefault(move, Set.of()).contains(node))
+                .filter(node -> direction == Direction.FORWARD
+                        || lacking.getOrDefault(move, Set.of()).contains(node))
                 .toList();
     }
 

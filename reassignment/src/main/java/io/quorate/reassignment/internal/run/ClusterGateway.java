@@ -12,7 +12,6 @@ import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.plan.LogDirMove;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -82,9 +81,8 @@ public interface ClusterGateway {
     /** Lists the partitions that are being reassigned, with a single request. */
     Set<TopicPartition> reassigning();
 
-    /** Starts reassignments, or cancels them where the target is empty. Returns what was refused. */
-    Map<TopicPartition, KafkaException> reassign(
-            Map<TopicPartition, Optional<List<Integer>>> targets, FactorChange factorChange);
+    /** Starts or cancels reassignments. Returns what was refused. */
+    Map<TopicPartition, KafkaException> reassign(Map<TopicPartition, ReplicaTarget> targets, FactorChange factorChange);
 
     /** Asks for the election of preferred leaders. Returns the error of each partition that failed. */
     Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> partitions);

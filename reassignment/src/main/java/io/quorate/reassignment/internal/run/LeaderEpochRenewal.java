@@ -82,9 +82,9 @@ final class LeaderEpochRenewal {
     }
 
     /** The replicas of each partition with an in-sync follower first. */
-    private Map<TopicPartition, Optional<List<Integer>>> chooseTemporaryOrders(ClusterState state) {
+    private Map<TopicPartition, ReplicaTarget> chooseTemporaryOrders(ClusterState state) {
         Ongoing ongoing = Ongoing.in(state);
-        Map<TopicPartition, Optional<List<Integer>>> detours = new HashMap<>();
+        Map<TopicPartition, ReplicaTarget> detours = new HashMap<>();
         for (TopicPartition name : due.keySet().stream()
                 .limit(PreferredLeaders.MAX_PARTITIONS_PER_ROUND)
                 .toList()) {
@@ -104,7 +104,7 @@ final class LeaderEpochRenewal {
                 orders.putIfAbsent(name, partition.replicas());
                 detours.put(
                         name,
-                        Optional.of(Stream.concat(follower.stream(), partition.replicas().stream())
+                        new ReplicaTarget.Replicas(Stream.concat(follower.stream(), partition.replicas().stream())
                                 .distinct()
                                 .toList()));
             }
@@ -125,15 +125,15 @@ final class LeaderEpochRenewal {
      * Reorders the replicas, elects the follower, and does both again with the original order. The controller applies these requests in
      * order, so none waits for the brokers.
      */
-    private void handOverAndBack(Map<TopicPartition, Optional<List<Integer>>> detours) {
+    private void handOverAndBack(Map<TopicPartition, ReplicaTarget> detours) {
         if (detours.isEmpty()) {
             return;
         }
         ClusterGateway gateway = context.gateway();
         Map<TopicPartition, KafkaException> errors =
                 new HashMap<>(gateway.reassign(detours, ClusterGateway.FactorChange.FORBIDDEN));
-        Map<TopicPartition, Optional<List<Integer>>> back = new HashMap<>();
-        orders.forEach((name, order) -> back.put(name, Optional.of(order)));
+        Map<TopicPartition, ReplicaTarget> back = new HashMap<>();
+        orders.forEach((name, order) -> back.put(name, new ReplicaTarget.Replicas(order)));
         back.keySet().removeIf(name -> !detours.containsKey(name) || errors.containsKey(name));
         if (!back.isEmpty()) {
             errors.putAll(gateway.electPreferredLeaders(back.keySet()));

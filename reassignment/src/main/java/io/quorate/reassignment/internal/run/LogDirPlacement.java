@@ -98,13 +98,13 @@ public final class LogDirPlacement {
         return new TopicPartitionReplica(move.topic(), move.partition(), move.broker());
     }
 
-    /** Polls until each move is done or refused. Returns a sentence for each refused move, or no list if the run was stopped first. */
-    public Optional<List<String>> run() {
+    /** Polls until each move is done or refused. Returns a sentence for each refused move. */
+    public Stoppable<List<String>> run() {
         RunControl control = context.control();
         BooleanSupplier stopped = () ->
                 control.requested() == Stop.DRAIN ? inFlight.isEmpty() && epochs.isDone() : control.requested() != null;
         boolean done = moves.isEmpty() || control.until(ACTIVITY, missing -> {}, this::poll, stopped);
-        return done ? Optional.of(List.copyOf(refused.values())) : Optional.empty();
+        return done ? new Stoppable.Finished<>(List.copyOf(refused.values())) : new Stoppable.Stopped<>();
     }
 
     /** Whether a copy may be under way. */

@@ -45,7 +45,7 @@ public final class OrderRestoration {
     private final ReplicaOrders orders;
     private final Consumer<String> warnings;
     private final Map<TopicPartition, List<Integer>> unrestored;
-    private final Map<TopicPartition, Optional<List<Integer>>> due = new LinkedHashMap<>();
+    private final Map<TopicPartition, List<Integer>> due = new LinkedHashMap<>();
     private final Map<TopicPartition, Integer> failures = new HashMap<>();
     private final Set<TopicPartition> givenUp = new HashSet<>();
 
@@ -135,7 +135,7 @@ public final class OrderRestoration {
     public void noteCancelled(OngoingReassignment found) {
         if (isNeededAfter(found)) {
             givenUp.remove(found.partition());
-            due.put(found.partition(), Optional.of(orders.before(found)));
+            due.put(found.partition(), orders.before(found));
         }
     }
 
@@ -145,7 +145,7 @@ public final class OrderRestoration {
      */
     public boolean noteIdle(TopicPartition name, List<Integer> replicas) {
         Optional<List<Integer>> order = givenUp.contains(name) ? Optional.empty() : orders.toRestore(name, replicas);
-        order.ifPresent(found -> due.put(name, order));
+        order.ifPresent(found -> due.put(name, found));
         // A request whose answer was lost may have been carried out.
         unrestored.remove(name, replicas);
         return order.isPresent();
@@ -157,14 +157,16 @@ public final class OrderRestoration {
     }
 
     private Set<TopicPartition> send(OnCordon onCordon) {
-        Map<TopicPartition, Optional<List<Integer>>> request = new LinkedHashMap<>(due);
+        Map<TopicPartition, List<Integer>> sent = new LinkedHashMap<>(due);
         due.clear();
         // Before the request, which may throw.
-        request.forEach((name, order) -> unrestored.put(name, order.orElseThrow()));
+        sent.forEach(unrestored::put);
+        Map<TopicPartition, ReplicaTarget> request = new LinkedHashMap<>();
+        sent.forEach((name, order) -> request.put(name, new ReplicaTarget.Replicas(order)));
         Set<TopicPartition> again = new HashSet<>();
         Map<TopicPartition, KafkaException> errors =
                 request.isEmpty() ? Map.of() : gateway.reassign(request, FactorChange.FORBIDDEN);
-        request.forEach((name, order) -> {
+        sent.forEach((name, order) -> {
             KafkaException error = errors.get(name);
             if (error == null) {
                 failures.remove(name);
@@ -176,7 +178,7 @@ public final class OrderRestoration {
                 LOGGER.warn(
                         "The order of replicas cannot be restored while a broker is cordoned (partition: {}, order: {})",
                         name,
-                        order.orElseThrow());
+                        order);
             } else if ((CallErrors.isRetriable(error) || AdminErrors.isUnknownServerError(error))
                     && failures.merge(name, 1, Integer::sum) < MAX_FAILURES) {
                 again.add(name);
@@ -184,7 +186,7 @@ public final class OrderRestoration {
                 givenUp.add(name);
                 warnings.accept("The order of the replicas of " + name + " could not be restored after a cancellation: "
                         + AdminErrors.reason(error) + ". Unless it has moved since, reassign it to "
-                        + order.orElseThrow()
+                        + order
                         + ", or Kafka may elect another leader.");
             }
         });

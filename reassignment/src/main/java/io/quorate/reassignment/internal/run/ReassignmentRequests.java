@@ -29,7 +29,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -82,14 +81,13 @@ public final class ReassignmentRequests {
             return;
         }
         List<PartitionMove> steps = new ArrayList<>();
-        Map<TopicPartition, Optional<List<Integer>>> cancel = new LinkedHashMap<>();
+        Map<TopicPartition, ReplicaTarget> cancel = new LinkedHashMap<>();
         for (ObservedMove move : moves) {
             TopicPartition partition = table.partition(move.number());
             List<Integer> now = move.reassignment().replicas();
             List<Integer> before = table.requests().orders().before(move.reassignment());
             steps.add(new PartitionMove(partition, now, before));
-            // An empty target cancels the reassignment.
-            cancel.put(partition, Optional.empty());
+            cancel.put(partition, new ReplicaTarget.Cancel());
             // Before the request: its answer may be lost.
             tracker.markCancelling(move.number(), before);
         }
@@ -118,8 +116,8 @@ public final class ReassignmentRequests {
             cancel(moves);
         } catch (JournalException e) {
             // The run ends, and may have to leave its other copies running. These would fill a disk meanwhile.
-            Map<TopicPartition, Optional<List<Integer>>> cancel = new LinkedHashMap<>();
-            moves.forEach(move -> cancel.put(move.name(), Optional.empty()));
+            Map<TopicPartition, ReplicaTarget> cancel = new LinkedHashMap<>();
+            moves.forEach(move -> cancel.put(move.name(), new ReplicaTarget.Cancel()));
             var refused =
                     context.control().cancelUrgently(() -> context.gateway().reassign(cancel, FactorChange.ALLOWED));
             refused.values().forEach(e::addSuppressed);
@@ -199,11 +197,12 @@ public final class ReassignmentRequests {
     }
 
     private Map<TopicPartition, KafkaException> request(List<PartitionMove> steps) {
-        Map<FactorChange, Map<TopicPartition, Optional<List<Integer>>>> requests = new HashMap<>();
+        Map<FactorChange, Map<TopicPartition, ReplicaTarget>> requests = new HashMap<>();
         for (PartitionMove step : steps) {
             FactorChange change =
                     step.from().size() == step.to().size() ? FactorChange.FORBIDDEN : FactorChange.ALLOWED;
-            requests.computeIfAbsent(change, _ -> new LinkedHashMap<>()).put(step.partition(), Optional.of(step.to()));
+            requests.computeIfAbsent(change, _ -> new LinkedHashMap<>())
+                    .put(step.partition(), new ReplicaTarget.Replicas(step.to()));
             // Before the request: its answer may be lost.
             tracker.markRequested(table.find(step.partition()), step.to());
             table.requests().orders().recordStep(step);

@@ -351,15 +351,16 @@ public final class RunControl {
         }
     }
 
-    /** Repeats a step, which must begin with a read, until no transient error ends it. Empty if the run was told to end first. */
-    public <T> Optional<T> retryUntilAnswered(String what, Supplier<T> step) {
+    /** Repeats a step, which must begin with a read, until no transient error ends it, or the run is told to end. */
+    public <T> Stoppable<T> retryUntilAnswered(String what, Supplier<T> step) {
         AtomicReference<T> result = new AtomicReference<>();
         Supplier<PollResult> attempt = () -> {
             result.set(step.get());
             return new PollResult(List.of());
         };
         until(what, missing -> {}, attempt, this::isAborted);
-        return Optional.ofNullable(result.get());
+        T answer = result.get();
+        return answer == null ? new Stoppable.Stopped<>() : new Stoppable.Finished<>(answer);
     }
 
     /** Whether the run was told to end without finishing what it has begun. */

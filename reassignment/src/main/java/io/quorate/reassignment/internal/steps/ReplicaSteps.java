@@ -18,6 +18,7 @@ import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunControl.PollResult;
+import io.quorate.reassignment.internal.run.Stoppable;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.PlanProblem;
@@ -32,7 +33,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,8 +53,8 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
      */
     public record StepPlan(ReassignmentPlan plan, List<OngoingReassignment> adopted) {}
 
-    /** Plans what is left to do of steps that add or remove replicas. Empty if the run was asked to stop. */
-    public Optional<StepPlan> planChanges(List<ReplicaChange> steps) {
+    /** Plans what is left to do of steps that add or remove replicas. */
+    public Stoppable<StepPlan> planChanges(List<ReplicaChange> steps) {
         Set<String> topics = steps.stream().map(ReplicaChange::topic).collect(Collectors.toSet());
         var sections = Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.TOPIC_CONFIGS, Section.LOG_DIRS);
         return observe(steps.getFirst(), sections, topics).map(state -> {
@@ -90,7 +90,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
     }
 
     /** Plans the new order of replicas. A partition that somebody else has changed is skipped: its leader does not affect safety. */
-    public Optional<StepPlan> planReorder(DurabilityStep.SpreadLeaders step) {
+    public Stoppable<StepPlan> planReorder(DurabilityStep.SpreadLeaders step) {
         Set<String> topics =
                 step.reorders().stream().map(move -> move.partition().topic()).collect(Collectors.toSet());
         return observe(step, Set.of(Section.TOPICS, Section.REASSIGNMENTS), topics)
@@ -123,15 +123,18 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
                 .run(topics, found -> Route.same(found.target(), targets.getOrDefault(found.partition(), List.of())));
     }
 
-    /** Polls until the topics and the reassignments are read without gaps. Empty if the run was asked to stop. */
-    private Optional<ClusterState> observe(DurabilityStep step, Set<Section> sections, Set<String> topics) {
+    /** Polls until the topics and the reassignments are read without gaps. */
+    private Stoppable<ClusterState> observe(DurabilityStep step, Set<Section> sections, Set<String> topics) {
         AtomicReference<ClusterState> seen = new AtomicReference<>();
         control.until(activity(step), missing -> {}, () -> {
-            ClusterState state = gateway.observe(sections, topics::contains);
-            seen.set(state);
-            return PollResult.ofGaps(state.topics(), state.reassignments());
+            ClusterState read = gateway.observe(sections, topics::contains);
+            seen.set(read);
+            return PollResult.ofGaps(read.topics(), read.reassignments());
         });
-        return Optional.ofNullable(control.requested() == null ? seen.get() : null);
+        ClusterState state = seen.get();
+        return control.requested() == null && state != null
+                ? new Stoppable.Finished<>(state)
+                : new Stoppable.Stopped<>();
     }
 
     private ReassignmentPlan plan(ClusterState state, List<PartitionMove> moves) {

@@ -100,11 +100,14 @@ abstract class HeldConfig {
         return List.of(ConfigChange.to(value));
     }
 
-    /**
-     * The value that the lease wrote last, or the initial value before any write. The outer {@code Optional} is empty if that is unknown.
-     */
-    final Optional<Optional<String>> written() {
-        return writtenIsKnown ? Optional.of(written) : Optional.empty();
+    /** Whether it is known what the lease wrote last. It is not after an error or a timeout, or if an earlier lease wrote it. */
+    final boolean isLastWriteKnown() {
+        return writtenIsKnown;
+    }
+
+    /** The value that the lease wrote last, or the initial value before any write. Valid only if {@link #isLastWriteKnown()}. */
+    final Optional<String> lastWritten() {
+        return written;
     }
 
     /** Whether the journal lacks the current base value. */
@@ -130,10 +133,16 @@ abstract class HeldConfig {
         return owed;
     }
 
-    /** Records a write. {@code value} is empty after an error or a timeout, because the write may or may not have been applied. */
-    final void recordWrite(Optional<Optional<String>> value) {
-        written = value.orElse(written);
-        writtenIsKnown = value.isPresent();
+    /** Records a write that Kafka has accepted. */
+    final void recordWrite(Optional<String> value) {
+        written = value;
+        writtenIsKnown = true;
+        writeConfirmed = false;
+    }
+
+    /** Records an error or a timeout, after which the write may or may not have been applied. */
+    final void recordFailedWrite() {
+        writtenIsKnown = false;
         writeConfirmed = false;
     }
 

@@ -88,7 +88,7 @@ final class HeldList extends HeldConfig {
         Set<String> toSubtract = new LinkedHashSet<>(seen);
         // The last write may be in the list although the read missed it. If that write is unknown, any entry that the
         // lease has ever written may be there.
-        toSubtract.addAll(written().map(ReplicaList::entries).orElseGet(everListed::entries));
+        toSubtract.addAll(isLastWriteKnown() ? ReplicaList.entries(lastWritten()) : everListed.entries());
         toSubtract.removeAll(wanted);
         // Never subtract an entry that the lease has not added.
         toSubtract.removeIf(entry -> !everListed.contains(entry));

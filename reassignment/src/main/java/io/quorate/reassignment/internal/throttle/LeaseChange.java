@@ -103,8 +103,13 @@ final class LeaseChange {
 
         try {
             Map<ConfigResource, KafkaException> failed = alter();
-            values.forEach((config, value) ->
-                    config.recordWrite(failed.containsKey(config.resource()) ? Optional.empty() : Optional.of(value)));
+            values.forEach((config, value) -> {
+                if (failed.containsKey(config.resource())) {
+                    config.recordFailedWrite();
+                } else {
+                    config.recordWrite(value);
+                }
+            });
             journalRestored(
                     journal,
                     firstWrites.stream()

@@ -5,11 +5,15 @@ import io.quorate.reassignment.plan.BalanceWeight;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A snapshot of how uneven a placement is. {@link SpreadPlacement} and {@link SpreadRun} take one before and one after a search, and
  * discard the result unless it {@linkplain #isClearlyLessThan is clearly better}. This keeps the planner from changing a cluster for a gain
  * that is too small to matter. Forced moves and evacuations are kept without this comparison.
+ *
+ * <p>A broker's <em>share</em> of a {@link Load} is what it should have, and its <em>band</em> is the range around the share that counts as
+ * even. A <em>penalty</em> is a cost of uneven counts that is 0 if all are within their bands; see {@link Load#penalty()}.
  */
 final class Imbalance {
     /** The smallest change in the distance from a band that matters, as a fraction of a broker's share. */
@@ -30,11 +34,11 @@ final class Imbalance {
     /** The penalty of the brokers' totals; 0 if they need not be exact. */
     private final double totalsPenalty;
 
-    /**
-     * For each of the other loads, by broker index: the distance from the band as a fraction of the share. The first load is the main one:
-     * bytes out with rates, and disk usage without. For leaders without rates, the list is empty.
-     */
-    private final List<double[]> distancesByLoad;
+    /** The load whose peak must not rise: bytes out with rates, and disk usage without. Leaders without rates have none. */
+    private final Optional<Distances> mainLoad;
+
+    /** Every load that need not be exact, including the main one. */
+    private final List<Distances> loads;
 
     /** How far the emptiest broker is below its band of replicas, as a fraction of its share; 0 if the strategy does not spread topics. */
     private final double largestReplicaDeficit;
@@ -42,9 +46,32 @@ final class Imbalance {
     /** How far the fullest broker is above its band of disk usage, as a fraction of its share; 0 unless the request balances bytes. */
     private final double largestDiskSurplus;
 
+    /** How far each broker is from its band in one load, as a fraction of its share: positive above the band, and negative below it. */
+    private static final class Distances {
+        private final double[] byBroker;
+
+        Distances(Load load) {
+            this.byBroker = load.relativeDistances();
+        }
+
+        double highest() {
+            return Arrays.stream(byBroker).max().orElse(0);
+        }
+
+        double lowest() {
+            return Arrays.stream(byBroker).min().orElse(0);
+        }
+
+        double euclideanNorm() {
+            return Math.sqrt(
+                    Arrays.stream(byBroker).map(distance -> distance * distance).sum());
+        }
+    }
+
     private Imbalance(
             long topicPenalty,
             double totalsPenalty,
+            Optional<Load> mainLoad,
             List<Load> loads,
             double largestReplicaDeficit,
             double largestDiskSurplus,
@@ -54,7 +81,8 @@ final class Imbalance {
         this.largestReplicaDeficit = largestReplicaDeficit;
         this.topicPenalty = topicPenalty;
         this.totalsPenalty = totalsPenalty;
-        this.distancesByLoad = loads.stream().map(Load::relativeDistances).toList();
+        this.mainLoad = mainLoad.map(Distances::new);
+        this.loads = loads.stream().map(Distances::new).toList();
     }
 
     /** Measures what copies can improve. With rates, the leaders should be balanced first, so that their gain is not credited to copies. */
@@ -67,17 +95,10 @@ final class Imbalance {
         return new Imbalance(
                 objective.spreadsTopics ? layout.sumTopicReplicaPenalties() : 0,
                 objective.needsExactReplicaCounts ? objective.replicaCount.penalty() : 0,
+                Optional.of(bytesOut(objective).orElse(objective.disk)),
                 loads,
-                objective.spreadsTopics
-                        ? -Arrays.stream(objective.replicaCount.relativeDistances())
-                                .min()
-                                .orElse(0)
-                        : 0,
-                layout.task.request.weight() == BalanceWeight.BYTES
-                        ? Arrays.stream(objective.disk.relativeDistances())
-                                .max()
-                                .orElse(0)
-                        : 0,
+                objective.spreadsTopics ? -new Distances(objective.replicaCount).lowest() : 0,
+                layout.task.request.weight() == BalanceWeight.BYTES ? new Distances(objective.disk).highest() : 0,
                 ConcentratedTopics.findNames(layout, objective).size());
     }
 
@@ -86,10 +107,16 @@ final class Imbalance {
         return new Imbalance(
                 objective.spreadsTopics ? layout.sumTopicLeaderPenalties() : 0,
                 objective.needsExactLeaderCounts ? objective.leaderCount.penalty() : 0,
+                bytesOut(objective),
                 objective.trafficLoads,
-                0,
-                0,
-                0);
+                /* largestReplicaDeficit= */ 0,
+                /* largestDiskSurplus= */ 0,
+                /* concentratedTopics= */ 0);
+    }
+
+    /** The load of bytes out, if the request has rates. */
+    private static Optional<Load> bytesOut(Objective objective) {
+        return objective.trafficLoads.isEmpty() ? Optional.empty() : Optional.of(objective.outbound);
     }
 
     /**
@@ -119,28 +146,19 @@ final class Imbalance {
             return totalsPenalty < before.totalsPenalty;
         }
         // The broker that is highest in the main load must not get noticeably higher.
-        if (!distancesByLoad.isEmpty() && peakOfMainLoad() > before.peakOfMainLoad() + NOTICEABLE_DISTANCE) {
+        if (mainLoad.isPresent()
+                && mainLoad.get().highest() > before.mainLoad.orElseThrow().highest() + NOTICEABLE_DISTANCE) {
             return false;
         }
         double gain = 0;
-        for (int load = 0; load < distancesByLoad.size(); load++) {
-            gain += euclideanNorm(before.distancesByLoad.get(load)) - euclideanNorm(distancesByLoad.get(load));
+        for (int load = 0; load < loads.size(); load++) {
+            gain += before.loads.get(load).euclideanNorm() - loads.get(load).euclideanNorm();
         }
         return gain > NOTICEABLE_DISTANCE;
     }
 
     /** Whether evening out this load alone could justify a plan. */
     static boolean isNoticeablyUneven(Load load) {
-        return euclideanNorm(load.relativeDistances()) > NOTICEABLE_DISTANCE;
-    }
-
-    /** The largest relative distance above the band in the main load. */
-    private double peakOfMainLoad() {
-        return Arrays.stream(distancesByLoad.getFirst()).max().orElse(0);
-    }
-
-    private static double euclideanNorm(double[] distances) {
-        return Math.sqrt(
-                Arrays.stream(distances).map(distance -> distance * distance).sum());
+        return new Distances(load).euclideanNorm() > NOTICEABLE_DISTANCE;
     }
 }

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -80,7 +81,7 @@ public final class LogDirBalance {
 
     /** Runs the four steps of the class comment, and warns of the brokers that stay uneven. */
     private Placement evenOutBrokers(Set<Integer> brokerIds) {
-        List<List<Integer>> slots = slotsByBroker(brokerIds);
+        List<List<Integer>> slots = slotsByBroker(id -> brokerIds.isEmpty() || brokerIds.contains(id));
         List<LogDirShares> sharesByBroker = IntStream.range(0, slots.size())
                 .mapToObj(broker -> sharesOfBroker(broker, slots.get(broker)))
                 .toList();
@@ -161,7 +162,7 @@ public final class LogDirBalance {
             return Placement.failed(cluster, List.of(), List.of(new PlanProblem.UnusableBroker(goal.broker(), reason)));
         }
         LogDirBalance balance = new LogDirBalance(cluster, request);
-        List<Integer> slotsInDir = balance.slotsByBroker(Set.of(goal.broker())).get(brokerIndex).stream()
+        List<Integer> slotsInDir = balance.slotsByBroker(id -> id == goal.broker()).get(brokerIndex).stream()
                 .filter(slot -> cluster.logDirAt(slot) == dirToEmpty)
                 .sorted(Comparator.comparingLong(balance::replicaSize).reversed())
                 .toList();
@@ -221,22 +222,22 @@ public final class LogDirBalance {
 
     /**
      * Returns, by broker index, the slots of the replicas whose log dir is known. The list is empty for a broker that is offline, has fewer
-     * than two log dirs, or is not among {@code brokerIds}. An empty {@code brokerIds} stands for all brokers.
+     * than two log dirs, or whose node id is not selected.
      */
-    private List<List<Integer>> slotsByBroker(Set<Integer> brokerIds) {
+    private List<List<Integer>> slotsByBroker(IntPredicate isSelected) {
+        boolean[] isIncluded = new boolean[cluster.brokers().size()];
         List<List<Integer>> slots = new ArrayList<>();
         for (PlacementBroker broker : cluster.brokers()) {
-            boolean included = (brokerIds.isEmpty() || brokerIds.contains(broker.id()))
+            isIncluded[slots.size()] = isSelected.test(broker.id())
                     && broker.status() != PlacementBroker.Status.OFFLINE
                     && broker.logDirs().size() > 1;
-            slots.add(included ? new ArrayList<>() : List.of());
+            slots.add(new ArrayList<>());
         }
         for (int partition = 0; partition < cluster.partitionCount(); partition++) {
             for (int slot = cluster.firstSlot(partition); slot < cluster.firstSlot(partition + 1); slot++) {
                 int broker = cluster.brokerAt(slot);
-                // Only the included brokers have an ArrayList.
-                if (cluster.logDirAt(slot) >= 0 && slots.get(broker) instanceof ArrayList<Integer> slotsOfBroker) {
-                    slotsOfBroker.add(slot);
+                if (cluster.logDirAt(slot) >= 0 && isIncluded[broker]) {
+                    slots.get(broker).add(slot);
                 }
             }
         }
