@@ -121,17 +121,7 @@ public final class DurabilityPlanner {
             ClusterState state, Function<Set<TopicPartition>, Map<TopicPartition, OldestRecord>> oldestRecords) {
         Optional<DurabilityProblem> noReplicas = state.replicaGap().map(DurabilityProblem.NotObserved::new);
         if (noReplicas.isPresent()) {
-            return new DurabilityPlan(
-                    state,
-                    policy,
-                    List.of(),
-                    List.of(noReplicas.get()),
-                    List.of(),
-                    List.of(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    topic -> false,
-                    List.of());
+            return refuseWithoutPlanning(state, noReplicas.get());
         }
         ReplicaGrowth growth = ReplicaGrowth.plan(
                 policy, state, stored.map(StoredDurability::targets).orElse(Map.of()));
@@ -142,76 +132,14 @@ public final class DurabilityPlanner {
         List<DurabilityProblem> problems = new ArrayList<>(Preconditions.check(policy, state));
         problems.addAll(growth.problems());
         problems.addAll(DiskCheck.check(state, growth.steps()));
-
-        List<DurabilityStep> steps = new ArrayList<>();
-        Set<Integer> receivers = new TreeSet<>();
-        growth.steps().forEach(step -> step.moves().forEach(move -> receivers.addAll(move.adding())));
-        Set<Integer> offline = new TreeSet<>(receivers);
-        offline.removeAll(state.onlineBrokers());
-        receivers.removeAll(offline);
-        if (!receivers.isEmpty()) {
-            steps.add(new DurabilityStep.AwaitBrokers(receivers));
-        }
-        steps.addAll(quorum.steps());
-        steps.addAll(quorum.retirements());
-        steps.addAll(growth.steps());
         MinIsrRaise minIsr = MinIsrRaise.plan(policy, state);
-        Set<String> unsettled = unsettledTopics(state, growth, !minIsr.steps().isEmpty());
-        if (!unsettled.isEmpty()) {
-            steps.add(new DurabilityStep.AwaitFullIsr(unsettled));
-        }
-        steps.addAll(minIsr.steps());
-        steps.addAll(MinIsrLowering.steps(policy, state));
-        steps.addAll(growth.shrinks());
-        steps.addAll(leaderSteps(state, growth));
-
-        List<DurabilityAdvice> advice = new ArrayList<>(quorum.advice());
-        QuorumNotes.tooFewZooKeeperServers(policy, state)
-                .ifPresent(gap -> advice.add(new DurabilityAdvice.NotChecked(gap)));
-        advice.addAll(minIsr.advice());
-        advice.addAll(ConfigAdvice.of(policy, state));
-        ClaimWarning.describeClaimObstacle(state, claim -> true, "The run is refused")
-                .ifPresent(text -> advice.add(new DurabilityAdvice.Claimed(text)));
-        if (DurabilityPlan.needAllTopics(steps)) {
-            state.topicVisibility().gap().ifPresent(gap -> problems.add(new DurabilityProblem.NotObserved(gap)));
-        } else {
-            Preconditions.omittedTopics(policy, state)
-                    .ifPresent(gap -> advice.add(new DurabilityAdvice.NotChecked(gap)));
-        }
-        if (ZooKeeperMode.hasOnlyZooKeeperBrokers(state)
-                && problems.removeIf(
-                        problem -> problem instanceof DurabilityProblem.NotEnoughDisk disk && disk.usable() < 0)) {
-            advice.add(new DurabilityAdvice.NotChecked(
-                    new Gap("free disk space", Gap.Category.UNSUPPORTED, "brokers before Kafka 3.3 do not report it")));
-        }
+        List<DurabilityStep> steps = orderSteps(state, growth, quorum, minIsr);
+        List<DurabilityAdvice> advice = collectAdvice(state, quorum, minIsr);
+        judgeWhatIsUnseen(state, steps, problems, advice);
         List<String> notes = new ArrayList<>(minIsr.notes(policy, state));
         notes.addAll(QuorumNotes.of(policy, state, quorum));
-        if (!offline.isEmpty()) {
-            notes.add("Copies to offline " + Text.named("broker", offline)
-                    + " are in flight. The run waits for a restart (brokerGrace), and then sends them to other brokers"
-                    + " if racks and disk space allow it.");
-        }
-        KafkaBugWarnings.warningForMoves(growth.steps().stream().flatMap(step -> step.moves().stream()), state)
-                .ifPresent(notes::add);
-        if (problems.stream().anyMatch(DurabilityProblem.NotEnoughDisk.class::isInstance)) {
-            DiskRemedies.adviceForTieredTopics(state, state.topics().orElse(Map.of()).keySet().stream())
-                    .ifPresent(notes::add);
-        }
-        // A broker that receives nothing still applies its min ISR.
-        ReceiverRetention.findReceiversIgnoringDefaults(state, state::onlineBrokers)
-                .forEach(found -> notes.add(found.describe()));
-        for (var found : ReceiverRetention.findDifferences(
-                state,
-                () -> Handover.forMovesAndElections(
-                        state, DurabilityPlan.moves(steps), DurabilityPlan.elections(steps)),
-                policy.dataLossAllowedOn(),
-                oldestRecords)) {
-            if (found.refuses()) {
-                problems.add(new DurabilityProblem.NoPlacement(found.toProblem()));
-            } else {
-                notes.add(found.describe());
-            }
-        }
+        addNotesOnCopies(state, growth, problems, notes);
+        checkReceiverSettings(state, steps, oldestRecords, problems, notes);
         // Without log dirs the steps would show sizes of zero.
         boolean noSizes = state.logDirs().orElse(Map.of()).isEmpty();
         // Without enough brokers none of the steps would do any good, and the later ones would do harm.
@@ -233,6 +161,122 @@ public final class DurabilityPlanner {
                 topic -> state.topicVisibility().gap().isEmpty()
                         && state.topic(topic).isEmpty(),
                 state.quorum().value().map(MetadataQuorum::voters).orElse(List.of()));
+    }
+
+    private DurabilityPlan refuseWithoutPlanning(ClusterState state, DurabilityProblem problem) {
+        return new DurabilityPlan(
+                state,
+                policy,
+                List.of(),
+                List.of(problem),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                topic -> false,
+                List.of());
+    }
+
+    /** Returns the steps in the order of the class comment. */
+    private List<DurabilityStep> orderSteps(
+            ClusterState state, ReplicaGrowth growth, QuorumGrowth quorum, MinIsrRaise minIsr) {
+        List<DurabilityStep> steps = new ArrayList<>();
+        Set<Integer> receivers = receivers(growth);
+        receivers.retainAll(state.onlineBrokers());
+        if (!receivers.isEmpty()) {
+            steps.add(new DurabilityStep.AwaitBrokers(receivers));
+        }
+        steps.addAll(quorum.steps());
+        steps.addAll(quorum.retirements());
+        steps.addAll(growth.steps());
+        Set<String> unsettled = unsettledTopics(state, growth, !minIsr.steps().isEmpty());
+        if (!unsettled.isEmpty()) {
+            steps.add(new DurabilityStep.AwaitFullIsr(unsettled));
+        }
+        steps.addAll(minIsr.steps());
+        steps.addAll(MinIsrLowering.steps(policy, state));
+        steps.addAll(growth.shrinks());
+        steps.addAll(leaderSteps(state, growth));
+        return steps;
+    }
+
+    private static Set<Integer> receivers(ReplicaGrowth growth) {
+        Set<Integer> receivers = new TreeSet<>();
+        growth.steps().forEach(step -> step.moves().forEach(move -> receivers.addAll(move.adding())));
+        return receivers;
+    }
+
+    private List<DurabilityAdvice> collectAdvice(ClusterState state, QuorumGrowth quorum, MinIsrRaise minIsr) {
+        List<DurabilityAdvice> advice = new ArrayList<>(quorum.advice());
+        QuorumNotes.tooFewZooKeeperServers(policy, state)
+                .ifPresent(gap -> advice.add(new DurabilityAdvice.NotChecked(gap)));
+        advice.addAll(minIsr.advice());
+        advice.addAll(ConfigAdvice.of(policy, state));
+        ClaimWarning.describeClaimObstacle(state, claim -> true, "The run is refused")
+                .ifPresent(text -> advice.add(new DurabilityAdvice.Claimed(text)));
+        return advice;
+    }
+
+    /** Decides whether hidden topics and unreported disk space refuse the plan, or only get advice. */
+    private void judgeWhatIsUnseen(
+            ClusterState state,
+            List<DurabilityStep> steps,
+            List<DurabilityProblem> problems,
+            List<DurabilityAdvice> advice) {
+        if (DurabilityPlan.needAllTopics(steps)) {
+            state.topicVisibility().gap().ifPresent(gap -> problems.add(new DurabilityProblem.NotObserved(gap)));
+        } else {
+            Preconditions.omittedTopics(policy, state)
+                    .ifPresent(gap -> advice.add(new DurabilityAdvice.NotChecked(gap)));
+        }
+        if (ZooKeeperMode.hasOnlyZooKeeperBrokers(state)
+                && problems.removeIf(
+                        problem -> problem instanceof DurabilityProblem.NotEnoughDisk disk && disk.usable() < 0)) {
+            advice.add(new DurabilityAdvice.NotChecked(
+                    new Gap("free disk space", Gap.Category.UNSUPPORTED, "brokers before Kafka 3.3 do not report it")));
+        }
+    }
+
+    /** Notes offline receivers, Kafka's bugs, and how tiered topics can free disk space. */
+    private static void addNotesOnCopies(
+            ClusterState state, ReplicaGrowth growth, List<DurabilityProblem> problems, List<String> notes) {
+        Set<Integer> offline = receivers(growth);
+        offline.removeAll(state.onlineBrokers());
+        if (!offline.isEmpty()) {
+            notes.add("Copies to offline " + Text.named("broker", offline)
+                    + " are in flight. The run waits for a restart (brokerGrace), and then sends them to other brokers"
+                    + " if racks and disk space allow it.");
+        }
+        KafkaBugWarnings.warningForMoves(growth.steps().stream().flatMap(step -> step.moves().stream()), state)
+                .ifPresent(notes::add);
+        if (problems.stream().anyMatch(DurabilityProblem.NotEnoughDisk.class::isInstance)) {
+            DiskRemedies.adviceForTieredTopics(state, state.topics().orElse(Map.of()).keySet().stream())
+                    .ifPresent(notes::add);
+        }
+    }
+
+    /** Adds a problem for each receiver that would delete records, and a note for other differences in its settings. */
+    private void checkReceiverSettings(
+            ClusterState state,
+            List<DurabilityStep> steps,
+            Function<Set<TopicPartition>, Map<TopicPartition, OldestRecord>> oldestRecords,
+            List<DurabilityProblem> problems,
+            List<String> notes) {
+        // A broker that receives nothing still applies its min ISR.
+        ReceiverRetention.findReceiversIgnoringDefaults(state, state::onlineBrokers)
+                .forEach(found -> notes.add(found.describe()));
+        for (var found : ReceiverRetention.findDifferences(
+                state,
+                () -> Handover.forMovesAndElections(
+                        state, DurabilityPlan.moves(steps), DurabilityPlan.elections(steps)),
+                policy.dataLossAllowedOn(),
+                oldestRecords)) {
+            if (found.refuses()) {
+                problems.add(new DurabilityProblem.NoPlacement(found.toProblem()));
+            } else {
+                notes.add(found.describe());
+            }
+        }
     }
 
     /**

@@ -50,18 +50,7 @@ record ReplicaGrowth(
         Map<String, DurabilityProblem> belowMinIsr = belowMinIsr(policy, state);
         List<DurabilityProblem> problems = new ArrayList<>(belowMinIsr.values());
         ReassignmentPlan placed = place(policy, state, ongoing.keySet(), belowMinIsr.keySet());
-        Map<TopicPartition, List<Integer>> targets = new HashMap<>();
-        Set<Integer> online = state.onlineBrokers();
-        for (PartitionMove move : placed.moves()) {
-            List<Integer> chosen = stored.getOrDefault(move.partition(), move.to());
-            PartitionMove storedMove = new PartitionMove(move.partition(), move.from(), chosen);
-            // A stored plan keeps its target if that changes as many replicas as the new one, and its receivers are
-            // online.
-            boolean fits = storedMove.adding().size() == move.adding().size()
-                    && storedMove.removing().size() == move.removing().size()
-                    && online.containsAll(storedMove.adding());
-            targets.put(move.partition(), fits ? chosen : move.to());
-        }
+        Map<TopicPartition, List<Integer>> targets = chooseTargets(placed, stored, state);
         // Preconditions reports a shortage of online brokers once, so it is not repeated for each topic.
         placed.problems().stream()
                 .filter(problem -> !(problem instanceof PlanProblem.TooFewBrokers)
@@ -99,6 +88,24 @@ record ReplicaGrowth(
             }
         }
         return new ReplicaGrowth(steps, shrinks, problems, Optional.of(placed.after()));
+    }
+
+    /** Returns the new replicas of each partition that was placed. */
+    private static Map<TopicPartition, List<Integer>> chooseTargets(
+            ReassignmentPlan placed, Map<TopicPartition, List<Integer>> stored, ClusterState state) {
+        Map<TopicPartition, List<Integer>> targets = new HashMap<>();
+        Set<Integer> online = state.onlineBrokers();
+        for (PartitionMove move : placed.moves()) {
+            List<Integer> chosen = stored.getOrDefault(move.partition(), move.to());
+            PartitionMove storedMove = new PartitionMove(move.partition(), move.from(), chosen);
+            // A stored plan keeps its target if that changes as many replicas as the new one, and its receivers are
+            // online.
+            boolean fits = storedMove.adding().size() == move.adding().size()
+                    && storedMove.removing().size() == move.removing().size()
+                    && online.containsAll(storedMove.adding());
+            targets.put(move.partition(), fits ? chosen : move.to());
+        }
+        return targets;
     }
 
     /**

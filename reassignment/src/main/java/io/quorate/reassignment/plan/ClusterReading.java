@@ -140,43 +140,10 @@ final class ClusterReading {
         ReassignmentRequest request = plan.request();
         List<PlanWarning> warnings = new ArrayList<>();
         List<PlanProblem> problems = new ArrayList<>(StuckMoves.findProblems(plan, state));
-        GoalRules.omittedTopics(request, state.topicVisibility())
-                .ifPresent(gap -> warnings.add(PlanWarning.unverified(
-                        PlanWarning.Kind.BALANCE,
-                        gap.withMessage("This plan is partial, and covers visible topics only: " + gap.cause()))));
-        // A topic that the planner did not find may only be hidden from the principal.
-        if (plan.problems().stream().anyMatch(PlanProblem.UnknownPartition.class::isInstance)) {
-            state.topicVisibility()
-                    .gap()
-                    .ifPresent(gap -> problems.add(notSeen("all topics", gap.cause(), List.of(gap))));
-        }
-        if (PlacementTask.mayCopyReplicas(request) && !state.logDirs().isComplete()) {
-            PlanProblem unread = notObservedProblem(
-                    "the log dirs of some brokers, which therefore receive no replicas",
-                    state.logDirs().gaps());
-            // A relief is always refused, because it cannot judge the unread disks. An empty plan is refused if it may
-            // be empty only because of them: for a repair, which may have missed a failed log dir, or for a policy that
-            // makes optional moves, which may have lacked a receiver.
-            if (GoalRules.relieves(request.goal())
-                    || (plan.isEmpty() && request.goal() instanceof ReassignmentGoal.RepairLogDirs)
-                    || (plan.isEmpty() && request.movement() != MovementPolicy.FORCED_ONLY)) {
-                problems.add(unread);
-            } else {
-                warnings.add(PlanWarning.unverified(PlanWarning.Kind.SIZES, unread));
-            }
-        }
+        addHiddenTopicFindings(plan, state, warnings, problems);
+        addUnreadLogDirFindings(plan, state, warnings, problems);
         warnings.addAll(InFlightNotes.collectWarnings(plan, state));
-        // Warn of a claim on one of the plan's brokers, or of unreadable claims. Either would stop the run.
-        if (!state.claims().equals(Observed.present(List.of()))) {
-            Set<Integer> brokers = StoredPlan.brokers(plan);
-            ClaimWarning.describeClaimObstacle(
-                            state, claim -> brokers.stream().anyMatch(claim::covers), "The run is refused")
-                    .filter(_ -> !brokers.isEmpty())
-                    .ifPresent(text -> warnings.add(new PlanWarning(
-                            PlanWarning.Kind.CLAIMED,
-                            text,
-                            state.claims().gaps().stream().findFirst().map(gap -> gap.withMessage(text)))));
-        }
+        addClaimWarning(plan, state, warnings);
         ReassignmentPlan planWithElections = ElectionForecast.addTo(plan, state);
         Supplier<Stream<Handover>> handovers = () -> Handover.forMovesAndElections(
                 state, plan.moves(), planWithElections.elections().keySet());
@@ -193,22 +160,78 @@ final class ClusterReading {
         }
         problems.addAll(KafkaBugWarnings.refusalsForPlan(plan, state, request.unsafeLogDirMovesAllowedOn()));
         if (problems.isEmpty()) {
-            warnings.addAll(KafkaBugWarnings.warningsForPlan(plan, state));
-            StrayReplicas.warningForMoves(plan.moves(), state).ifPresent(warnings::add);
-            if (request.goal() instanceof ReassignmentGoal.EmptyLogDir goal) {
-                MetadataLogWarning.describe(goal, BrokerSettings.byBroker(state))
-                        .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.METADATA_LOG, text)));
-            }
-            // Where the user may shorten retention to save space, point out that tiered topics need the local keys.
-            DiskRemedies.adviceForTieredTopics(state, state.topics().orElse(Map.of()).keySet().stream())
-                    .filter(_ -> request.goal() instanceof ReassignmentGoal.RelieveDisks
-                            || CopyAdvice.advisesShorterRetention(plan))
-                    .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.TIERED_STORAGE, text)));
+            addWarningsOfExecutablePlan(plan, state, warnings);
             return InFlightNotes.correctWhyEmpty(planWithElections, state).withWarnings(warnings);
         }
         problems.addAll(0, plan.problems());
         Placement failedPlacement = Placement.failed(plan.before(), List.of(), List.copyOf(problems));
         return PlanAssembly.toPlan(plan.clusterId(), plan.before(), request, failedPlacement);
+    }
+
+    private static void addHiddenTopicFindings(
+            ReassignmentPlan plan, ClusterState state, List<PlanWarning> warnings, List<PlanProblem> problems) {
+        ReassignmentRequest request = plan.request();
+        GoalRules.omittedTopics(request, state.topicVisibility())
+                .ifPresent(gap -> warnings.add(PlanWarning.unverified(
+                        PlanWarning.Kind.BALANCE,
+                        gap.withMessage("This plan is partial, and covers visible topics only: " + gap.cause()))));
+        // A topic that the planner did not find may only be hidden from the principal.
+        if (plan.problems().stream().anyMatch(PlanProblem.UnknownPartition.class::isInstance)) {
+            state.topicVisibility()
+                    .gap()
+                    .ifPresent(gap -> problems.add(notSeen("all topics", gap.cause(), List.of(gap))));
+        }
+    }
+
+    private static void addUnreadLogDirFindings(
+            ReassignmentPlan plan, ClusterState state, List<PlanWarning> warnings, List<PlanProblem> problems) {
+        ReassignmentRequest request = plan.request();
+        if (PlacementTask.mayCopyReplicas(request) && !state.logDirs().isComplete()) {
+            PlanProblem unread = notObservedProblem(
+                    "the log dirs of some brokers, which therefore receive no replicas",
+                    state.logDirs().gaps());
+            // A relief is always refused, because it cannot judge the unread disks. An empty plan is refused if it may
+            // be empty only because of them: for a repair, which may have missed a failed log dir, or for a policy that
+            // makes optional moves, which may have lacked a receiver.
+            if (GoalRules.relieves(request.goal())
+                    || (plan.isEmpty() && request.goal() instanceof ReassignmentGoal.RepairLogDirs)
+                    || (plan.isEmpty() && request.movement() != MovementPolicy.FORCED_ONLY)) {
+                problems.add(unread);
+            } else {
+                warnings.add(PlanWarning.unverified(PlanWarning.Kind.SIZES, unread));
+            }
+        }
+    }
+
+    /** Warns of a claim on one of the plan's brokers, or of unreadable claims. Either would stop the run. */
+    private static void addClaimWarning(ReassignmentPlan plan, ClusterState state, List<PlanWarning> warnings) {
+        if (!state.claims().equals(Observed.present(List.of()))) {
+            Set<Integer> brokers = StoredPlan.brokers(plan);
+            ClaimWarning.describeClaimObstacle(
+                            state, claim -> brokers.stream().anyMatch(claim::covers), "The run is refused")
+                    .filter(_ -> !brokers.isEmpty())
+                    .ifPresent(text -> warnings.add(new PlanWarning(
+                            PlanWarning.Kind.CLAIMED,
+                            text,
+                            state.claims().gaps().stream().findFirst().map(gap -> gap.withMessage(text)))));
+        }
+    }
+
+    /** Warns of Kafka's bugs, stray replicas, the metadata log and tiered storage. */
+    private static void addWarningsOfExecutablePlan(
+            ReassignmentPlan plan, ClusterState state, List<PlanWarning> warnings) {
+        ReassignmentRequest request = plan.request();
+        warnings.addAll(KafkaBugWarnings.warningsForPlan(plan, state));
+        StrayReplicas.warningForMoves(plan.moves(), state).ifPresent(warnings::add);
+        if (request.goal() instanceof ReassignmentGoal.EmptyLogDir goal) {
+            MetadataLogWarning.describe(goal, BrokerSettings.byBroker(state))
+                    .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.METADATA_LOG, text)));
+        }
+        // Where the user may shorten retention to save space, point out that tiered topics need the local keys.
+        DiskRemedies.adviceForTieredTopics(state, state.topics().orElse(Map.of()).keySet().stream())
+                .filter(_ -> request.goal() instanceof ReassignmentGoal.RelieveDisks
+                        || CopyAdvice.advisesShorterRetention(plan))
+                .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.TIERED_STORAGE, text)));
     }
 
     /** Whether the log dirs of no broker at all were read. */

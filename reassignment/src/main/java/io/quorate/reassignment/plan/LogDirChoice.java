@@ -97,6 +97,11 @@ final class LogDirChoice {
             return;
         }
         countReplicasAndChanges(after, changed);
+        chooseLogDirs(goal);
+    }
+
+    /** Assigns log dirs on each broker whose own choice could fill a disk, and finds the highest usage to expect. */
+    private void chooseLogDirs(ReassignmentGoal goal) {
         IncomingBytes disks = new IncomingBytes(before, goal);
         boolean isExplicitTarget = goal instanceof ReassignmentGoal.ExplicitTarget;
         for (int broker = 0; broker < dirsByBroker.size(); broker++) {

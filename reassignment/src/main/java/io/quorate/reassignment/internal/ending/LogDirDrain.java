@@ -80,16 +80,14 @@ public record LogDirDrain(
     }
 
     private Round checkAndMoveRemaining() {
-
         // An empty log dir attracts the next new replica, so the check comes after the cleanup, as the last request of
         // the run.
         context.control().retryUntilAnswered(ACTIVITY, () -> context.throttle().release(online));
         if (!(observe() instanceof Stoppable.Finished(Reading reading))) {
             return new Round(false, true, List.of());
         }
-        ClusterState state = reading.state();
         String name = "log dir " + goal.logDir() + " of broker " + goal.broker();
-        LogDir dir = logDirs(state).stream()
+        LogDir dir = logDirs(reading.state()).stream()
                 .filter(any -> any.path().equals(goal.logDir()))
                 .findFirst()
                 .orElse(null);
@@ -99,6 +97,12 @@ public record LogDirDrain(
                     true,
                     List.of(name + " has failed or was removed, so it cannot be checked; plan RepairLogDirs"));
         }
+        return checkContent(dir, name, reading);
+    }
+
+    /** Judges what a working log dir holds, and moves out what it can. */
+    private Round checkContent(LogDir dir, String name, Reading reading) {
+        ClusterState state = reading.state();
         String hosts = name + " hosts " + Text.count(dir.sizes().size(), "replica")
                 + (reading.incoming().isEmpty()
                         ? ""
@@ -134,6 +138,11 @@ public record LogDirDrain(
                     List.of(hosts + ", including stray copies that are not assigned to that broker: "
                             + Leftovers.names(left) + ". They can be deleted while it is stopped."));
         }
+        return moveOut(left, state, hosts);
+    }
+
+    /** Plans and moves the replicas that are left. {@code hosts} says what the log dir holds. */
+    private Round moveOut(List<TopicPartition> left, ClusterState state, String hosts) {
         // The planner counts a replica that is leaving the broker as gone.
         new OtherReassignments(
                         context, found -> found.removing().contains(goal.broker()) && left.contains(found.partition()))

@@ -87,6 +87,11 @@ public final class PlacementCheck {
         if (reliesOnMoves) {
             table.topics().forEach(topic -> topicIds.put(topic.name(), topic.id()));
         }
+        collectRequirements(goal);
+    }
+
+    /** Notes the targets, the required replicas and the receivers on which the goal depends. */
+    private void collectRequirements(ReassignmentGoal goal) {
         switch (goal) {
             case ExplicitTarget target -> {
                 if (!context.limits().reroutesExplicitTargets()) {

@@ -73,6 +73,14 @@ public final class LogDirPlacement {
 
     private int placed;
 
+    /**
+     * What one poll has found of the moves that are not done.
+     *
+     * @param reporting those of their brokers that have reported their log dirs
+     * @param futures the future replicas, which is Kafka's name for the copies that brokers are making in the target log dirs
+     */
+    private record Copies(List<LogDirMove> pending, Set<Integer> reporting, Map<LogDirMove, ReplicaInfo> futures) {}
+
     public LogDirPlacement(RunContext context) {
         this.context = context;
         this.epochs = new LeaderEpochRenewal(context);
@@ -193,48 +201,93 @@ public final class LogDirPlacement {
     private PollResult poll() {
         ClusterState state = context.gateway().observe(Set.of(Section.LOG_DIRS), name -> false);
         RunControl.requireLogDirs(state);
-        List<LogDirMove> toRequest = new ArrayList<>(moves);
-        // First drops the moves that no longer apply.
+        List<LogDirMove> pending = dropSettled(applicableMoves(state), state);
+        List<String> missing = Stream.concat(
+                        pending.stream().map(move -> move + " is pending"), epochs.attempt().stream())
+                .toList();
+        Copies copies = readCopies(state, pending);
+        LogDirAdmission.Decision decided = admission.poll(state, pending, sizes(copies.futures()));
+        refused.putAll(decided.abandoned());
+        stalls.poll(state.logDirs().orElse(Map.of()), copies.futures(), context.nanos());
+        List<String> obstacles =
+                new ArrayList<>(decided.reasons().stream().limit(3).toList());
+        obstacles.addAll(stalls.describe(pending, context.control().stallWarningAfter(), context.nanos()));
+        List<String> holding = new ArrayList<>(obstacles);
+        List<String> closedWindowReasons = context.control().windowReasons();
+        if (!closedWindowReasons.isEmpty()) {
+            holding.addAll(closedWindowReasons);
+            waitOutsideWindow(state, copies, holding);
+            // The stall timeout does not run.
+            return new PollResult(missing, RunControl.WAITING, Optional.empty());
+        }
+        Set<Integer> online = state.onlineBrokers();
+        Set<Integer> ready = claimAndThrottle(pending, online);
+        boolean paused = context.control().isPaused() && context.control().requested() == null;
+        if (paused) {
+            holding.add("the run is paused");
+        } else if (context.control().requested() == null) {
+            List<LogDirMove> toRequest = new ArrayList<>(pending);
+            toRequest.removeIf(move ->
+                    !ready.contains(move.broker()) || !decided.admitted().contains(move));
+            request(toRequest, copies.futures().keySet());
+        }
+        reportProgressAndHolding(state, copies, holding);
+        return new PollResult(
+                        Stream.concat(obstacles.stream(), missing.stream()).toList(),
+                        paused || context.claims().waitsForRival()
+                                ? RunControl.WAITING
+                                : List.of(missing, stalls.progressMark()),
+                        Optional.empty())
+                .blindIfPresent(
+                        ClusterView.unmeasured(inFlight.stream().map(LogDirMove::broker), online, copies.reporting()));
+    }
+
+    /** Returns the moves without those that no longer apply. */
+    private List<LogDirMove> applicableMoves(ClusterState state) {
+        List<LogDirMove> applicable = new ArrayList<>(moves);
         if (!context.plan().moves().isEmpty()
                 && !(context.plan().request().goal() instanceof ReassignmentGoal.ExplicitTarget)) {
             // The planner chose these for new replicas. One that was rerouted or not copied needs no log dir here. An
             // online broker that has not reported its log dirs may have the replica, so its moves are kept.
             Set<Integer> onlineWithoutLogDirs = new HashSet<>(state.onlineBrokers());
             onlineWithoutLogDirs.removeAll(state.logDirs().orElse(Map.of()).keySet());
-            toRequest.removeIf(move -> current(state, move).isEmpty() && !onlineWithoutLogDirs.contains(move.broker()));
+            applicable.removeIf(
+                    move -> current(state, move).isEmpty() && !onlineWithoutLogDirs.contains(move.broker()));
             // Nor does one that is in another log dir because the planned one has failed or been cordoned.
-            diverted = diverted(toRequest, state);
-            toRequest.removeAll(diverted);
+            diverted = diverted(applicable, state);
+            applicable.removeAll(diverted);
         } else {
             // These moves were asked for as such, so a replica that no log dir lists is waited for, unless it is no
             // longer assigned to its broker.
-            moves.removeAll(unassigned(toRequest.stream()
+            moves.removeAll(unassigned(applicable.stream()
                     .filter(move ->
                             !refused.containsKey(move) && current(state, move).isEmpty())
                     .toList()));
-            toRequest.retainAll(moves);
+            applicable.retainAll(moves);
         }
+        return applicable;
+    }
+
+    /** Returns the moves that are neither refused nor in their log dir, and stops counting the others as in flight. */
+    private List<LogDirMove> dropSettled(List<LogDirMove> applicable, ClusterState state) {
         // A copy that ended during the previous poll was requested again, which a cordoned target refuses.
         refused.keySet().removeIf(move -> current(state, move).equals(Optional.of(move)));
-        // Then drops the moves that were refused, or whose replica is in its log dir.
-        int applicableMoves = toRequest.size();
-        toRequest.removeIf(
-                move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
-        epochs.noteEmptyCopies(inFlight, state);
-        inFlight.retainAll(Set.copyOf(toRequest));
-        // These had no copy at the previous poll. Any that has one now is added again below.
-        inFlight.removeAll(idle);
-        placed = applicableMoves - refused.size() - toRequest.size();
-        List<LogDirMove> pending = List.copyOf(toRequest);
-        List<String> missing = Stream.concat(
-                        toRequest.stream().map(move -> move + " is pending"), epochs.attempt().stream())
+        List<LogDirMove> pending = applicable.stream()
+                .filter(move ->
+                        !refused.containsKey(move) && !current(state, move).equals(Optional.of(move)))
                 .toList();
-        Set<Integer> online = state.onlineBrokers();
-        Set<Integer> brokers =
-                toRequest.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
-        Set<Integer> reporting = new HashSet<>(brokers);
+        epochs.noteEmptyCopies(inFlight, state);
+        inFlight.retainAll(Set.copyOf(pending));
+        // These had no copy at the previous poll. readCopies adds any again that has one now.
+        inFlight.removeAll(idle);
+        placed = applicable.size() - refused.size() - pending.size();
+        return pending;
+    }
+
+    /** Asks the brokers which of the pending moves have a copy, and notes those as in flight. */
+    private Copies readCopies(ClusterState state, List<LogDirMove> pending) {
+        Set<Integer> reporting = new HashSet<>(brokersOf(pending));
         reporting.retainAll(state.logDirs().orElse(Map.of()).keySet());
-        // A future replica is Kafka's name for the copy that a broker is making in the target log dir.
         Map<LogDirMove, ReplicaInfo> futures =
                 reporting.isEmpty() ? Map.of() : context.gateway().futureReplicas(reporting);
         idle.clear();
@@ -242,56 +295,49 @@ public final class LogDirPlacement {
                 .filter(move -> reporting.contains(move.broker()))
                 .forEach(move -> (futures.containsKey(move) ? inFlight : idle).add(move));
         context.control().setCopying(isCopying());
-        LogDirAdmission.Decision decided = admission.poll(state, pending, sizes(futures));
-        refused.putAll(decided.abandoned());
-        stalls.poll(state.logDirs().orElse(Map.of()), futures, context.nanos());
-        List<String> obstacles =
-                new ArrayList<>(decided.reasons().stream().limit(3).toList());
-        obstacles.addAll(stalls.describe(pending, context.control().stallWarningAfter(), context.nanos()));
-        List<String> holding = new ArrayList<>(obstacles);
-        List<String> closedWindowReasons = context.control().windowReasons();
-        // The time window is closed: running copies go on, nothing is requested, and the stall timeout does not run.
-        if (!closedWindowReasons.isEmpty()) {
-            holding.addAll(closedWindowReasons);
-            context.reporter().reportHolding(toRequest.isEmpty() ? List.of() : holding);
-            throttleOutsideWindow(brokers, online);
-            claim(inFlight, online);
-            meter.excuse(pending);
-            reportProgress(state, pending, futures);
-            return new PollResult(missing, RunControl.WAITING, Optional.empty());
-        }
-        // Narrows the brokers to those that may get a request: claimed by this run, online, and not lacking a throttle.
-        claim(toRequest, online);
+        return new Copies(pending, reporting, futures);
+    }
+
+    private static Set<Integer> brokersOf(List<LogDirMove> moves) {
+        return moves.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** While the time window is closed, running copies go on, and nothing is requested. */
+    private void waitOutsideWindow(ClusterState state, Copies copies, List<String> holding) {
+        Set<Integer> online = state.onlineBrokers();
+        context.reporter().reportHolding(copies.pending().isEmpty() ? List.of() : holding);
+        throttleOutsideWindow(brokersOf(copies.pending()), online);
+        claim(inFlight, online);
+        meter.excuse(copies.pending());
+        reportProgress(state, copies.pending(), copies.futures());
+    }
+
+    /** Returns the brokers that may get a request: claimed by this run, online, and not lacking a throttle. */
+    private Set<Integer> claimAndThrottle(List<LogDirMove> pending, Set<Integer> online) {
+        Set<Integer> brokers = brokersOf(pending);
+        claim(pending, online);
         brokers.removeIf(id -> online.contains(id) && !context.claims().covers(Set.of(id)));
         var unthrottled = context.throttle()
                 .renew(lease -> lease.renewLogDirs(brokers, online), online)
                 .missing();
         brokers.retainAll(online);
         brokers.removeIf(id -> unthrottled.containsKey(new ConfigResource(ConfigResource.Type.BROKER, id.toString())));
-        boolean paused = context.control().isPaused() && context.control().requested() == null;
-        if (paused) {
-            holding.add("the run is paused");
-        } else if (context.control().requested() == null) {
-            toRequest.removeIf(move ->
-                    !brokers.contains(move.broker()) || !decided.admitted().contains(move));
-            request(toRequest, futures.keySet());
-        }
-        List<LogDirMove> offline =
-                pending.stream().filter(move -> !online.contains(move.broker())).toList();
+        return brokers;
+    }
+
+    /** Reports the progress, and then what holds the moves up, in addition to {@code holding}. */
+    private void reportProgressAndHolding(ClusterState state, Copies copies, List<String> holding) {
+        Set<Integer> online = state.onlineBrokers();
+        List<LogDirMove> offline = copies.pending().stream()
+                .filter(move -> !online.contains(move.broker()))
+                .toList();
         meter.excuse(offline);
-        reportProgress(state, pending, futures);
+        reportProgress(state, copies.pending(), copies.futures());
         holding.addAll(context.claims().reasons());
         offline.stream().limit(3).forEach(move -> holding.add(move + " waits for its broker, which is offline"));
         advice.describe(context, meter.behindFor(context.limits().stalledAfter(), context.nanos()), "")
                 .ifPresent(text -> holding.add("the log dir copy of " + text));
         context.reporter().reportHolding(holding);
-        return new PollResult(
-                        Stream.concat(obstacles.stream(), missing.stream()).toList(),
-                        paused || context.claims().waitsForRival()
-                                ? RunControl.WAITING
-                                : List.of(missing, stalls.progressMark()),
-                        Optional.empty())
-                .blindIfPresent(ClusterView.unmeasured(inFlight.stream().map(LogDirMove::broker), online, reporting));
     }
 
     /**

@@ -17,31 +17,27 @@ import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.admission.StartDecision;
 import io.quorate.reassignment.internal.admission.StartDecision.Decision;
 import io.quorate.reassignment.internal.admission.StartRate;
-import io.quorate.reassignment.internal.admission.StepCheck;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.MoveTracker;
 import io.quorate.reassignment.internal.moves.MoveTracker.Observation;
 import io.quorate.reassignment.internal.moves.MoveTracker.Settled;
 import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
+import io.quorate.reassignment.internal.run.MovePolls.Poll;
 import io.quorate.reassignment.internal.run.ReassignmentRequests.Started;
 import io.quorate.reassignment.internal.run.RunControl.PollResult;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
-import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -67,25 +63,26 @@ public final class MoveLoop {
     private final StartRate startRate;
     private final FutileReassignments futile;
     private final StallWatch stalls;
+    private final MovePolls polls;
+    private final StepClearance clearance;
     /** The brokers that send or receive copies. */
     private final RateClaims.Claim rateClaim;
 
     private HealthGate gate = HealthGate.open();
     private boolean isFirstPoll = true;
-    /** Whether the last poll had nothing to start, and only waited for its copies. */
-    private boolean onlyWaits;
-
-    /** Since when the polls have only waited. */
-    private long waitingSince;
-
-    /** When pending moves are considered again, unless a reassignment, a broker or one of the {@link #controls} changes first. */
-    private long reconsiderAt;
-
-    private List<Object> lastControls = List.of();
     private Set<String> pendingReasons = Set.of();
 
     /** What the loops of one run know about its brokers. */
     public record Brokers(BrokerWatch watch, Cordons cordons, ReplacementBrokers replacements) {}
+
+    /**
+     * What one poll has started.
+     *
+     * @param chosen the steps that were requested, or that only wait for the throttle
+     * @param waitsForThrottle whether another throttled reassignment must end first
+     * @param inFlightCount the moves in flight, including the new ones
+     */
+    private record Starts(List<Candidate> chosen, boolean waitsForThrottle, int inFlightCount) {}
 
     public MoveLoop(RunContext context, MoveTable table, Brokers shared, ReassignmentPhase phase, ProgressMeter meter) {
         this.context = context;
@@ -119,6 +116,8 @@ public final class MoveLoop {
         this.requests = new ReassignmentRequests(context, table, tracker, disks);
         this.futile = new FutileReassignments(reporter, requests, view, brokers, isGoingBack());
         this.startRate = new StartRate(context.limits().startsPerSecond(), context.nanos());
+        this.polls = new MovePolls(context, table, view, stalls, disks, startRate);
+        this.clearance = new StepClearance(context, table, brokers, isGoingBack());
     }
 
     private boolean isGoingBack() {
@@ -144,29 +143,44 @@ public final class MoveLoop {
     }
 
     private PollResult poll() {
-        Set<String> topics = topicsToPoll();
-        long now = context.nanos();
-        List<Object> controls = controls();
-        boolean mayStart =
-                table.count(MoveState.PENDING) > 0 && (now - reconsiderAt >= 0 || !controls.equals(lastControls));
-        // The cheap poll is enough if the run only waits for its copies, and no stall is near.
-        Optional<PolledCluster> cheapPoll = stalls.maxSizeAge(now)
-                .filter(age -> onlyWaits && !mayStart)
-                .flatMap(age -> view.pollCopies(Collections.min(List.of(age, disks.safeFor())), now));
-        waitingSince = onlyWaits ? waitingSince : now;
-        onlyWaits = false;
-        PolledCluster cluster = cheapPoll.orElseGet(() -> view.pollFully(topics::contains, now));
-        if (cheapPoll.isEmpty()) {
-            lastControls = controls;
-            // The longer the run has only waited, the later pending moves cause the next full poll, up to
-            // THROTTLE_PAUSE.
-            reconsiderAt = now + Math.min(now - waitingSince, RunControl.THROTTLE_PAUSE.toNanos());
-        } else {
-            // A topic that was not asked for must not look deleted.
-            topics.removeIf(name -> cluster.state().topic(name).isEmpty());
+        Poll poll = polls.read(topicsToPoll());
+        ClusterState state = poll.state();
+        List<String> gaps = describeGapsOrHalt(state);
+        if (!gaps.isEmpty()) {
+            return PollResult.blind(gaps, gaps.size()).causedByGapsOf(state.reassignments(), state.topics());
         }
-        long readNanos = context.nanos() - now;
-        ClusterState state = cluster.state();
+        isFirstPoll = false;
+        updateBrokers(poll);
+        Observation observation = tracker.update(state, poll.cluster().ongoing(), poll.topics(), poll.now());
+        // Some moves in flight were not observed, and the topics could not all be read.
+        boolean undescribed = !state.topics().isComplete()
+                && table.count(MoveState.IN_FLIGHT) > observation.inFlight().size();
+        context.control().setCopying(undescribed || !observation.inFlight().isEmpty());
+        updateHealth(poll, observation);
+        recordProgress(poll, observation);
+        List<ObservedMove> inFlight = cancelWhatCannotContinue(poll, observation);
+        requests.restoreOrders(observation.idle());
+        List<String> holdReasons = describeObstacles(inFlight);
+        Starts starts = startNextMoves(poll, observation.idle(), inFlight, holdReasons);
+        ForeignCopies foreign = ForeignCopies.in(observation, brokers);
+        reportHoldingAndProgress(holdReasons, foreign);
+
+        Optional<RunControl.WakeUpCheck> wakeUp = chooseWakeUp(poll, inFlight, starts);
+        List<String> missing = table.isSettled() ? List.of() : describeMissing(inFlight, holdReasons);
+        // Waiting for another run to free the throttle, or for another tool to release its claim, is no stall.
+        Object mark = starts.waitsForThrottle()
+                        || (starts.inFlightCount() == 0 && context.claims().waitsForRival())
+                ? RunControl.WAITING
+                : progressMark(foreign);
+        return new PollResult(missing, mark, wakeUp)
+                .blindIfPresent(
+                        undescribed
+                                ? Optional.of("the topics of some copies cannot be described")
+                                : view.unmeasured(inFlight, brokers.online()));
+    }
+
+    /** Describes the gaps that make a poll useless, and halts the run if another poll cannot help. */
+    private List<String> describeGapsOrHalt(ClusterState state) {
         // Only a run that copies data needs the log dirs. One that just reorders or removes replicas does not.
         if (!rateClaim.brokers().isEmpty()) {
             RunControl.requireLogDirs(state);
@@ -176,37 +190,51 @@ public final class MoveLoop {
         if (state.topics().value().isEmpty()) {
             gaps.addAll(RunControl.describeGapsOrHalt(state.topics()));
         }
-        if (!gaps.isEmpty()) {
-            return PollResult.blind(gaps, gaps.size()).causedByGapsOf(state.reassignments(), state.topics());
-        }
-        isFirstPoll = false;
+        return gaps;
+    }
+
+    private void updateBrokers(Poll poll) {
         // recordPoll returns the excess of a very long pause between polls, which must not count towards a stall.
-        stalls.excuse(brokers.recordPoll(state.onlineBrokers(), now));
-        updateCordons(cluster);
-        Observation observation = tracker.update(state, cluster.ongoing(), topics, now);
-        // Some moves in flight were not observed, and the topics could not all be read.
-        boolean undescribed = !state.topics().isComplete()
-                && table.count(MoveState.IN_FLIGHT) > observation.inFlight().size();
-        context.control().setCopying(undescribed || !observation.inFlight().isEmpty());
-        state.logDirs().value().ifPresent(dirs -> brokers.failedDisks().update(dirs, observation.inFlight(), now));
-        if (cheapPoll.isEmpty()) {
+        stalls.excuse(brokers.recordPoll(poll.state().onlineBrokers(), poll.now()));
+        updateCordons(poll.cluster());
+    }
+
+    /** Updates the failed disks and, after a full poll, the health gate. */
+    private void updateHealth(Poll poll, Observation observation) {
+        ClusterState state = poll.state();
+        state.logDirs()
+                .value()
+                .ifPresent(dirs -> brokers.failedDisks().update(dirs, observation.inFlight(), poll.now()));
+        if (poll.isFull()) {
             // The gate ignores partitions that this run has yet to finish moving, and those that waiting cannot heal.
             gate = view.updateGate(
                     gate,
                     state,
                     (name, found) -> hasUnsettledMove(name) || brokers.dependsOnLostReplicas(name, found),
-                    now);
+                    poll.now());
         }
+    }
+
+    /** Reports the moves that have settled, and measures the copies. */
+    private void recordProgress(Poll poll, Observation observation) {
         observation.settled().forEach(this::reportSettled);
         observation.idle().forEach(meter::recordReplicasToCopyBack);
         observation.inFlight().forEach(meter::recordReplicasToCopyBack);
         observation.idle().forEach(move -> meter.forgetCopy(move.number()));
-        state.logDirs().value().ifPresent(dirs -> measure(observation.inFlight(), dirs, now));
+        poll.state().logDirs().value().ifPresent(dirs -> measure(observation.inFlight(), dirs, poll.now()));
         brokers.setReceivedBytes(meter.received());
+    }
+
+    /** Cancels the reassignments that cannot end or no longer fit on their disks, and returns those that stay in flight. */
+    private List<ObservedMove> cancelWhatCannotContinue(Poll poll, Observation observation) {
         List<ObservedMove> inFlight = new ArrayList<>(observation.inFlight());
         inFlight.removeAll(futile.cancel(observation));
-        inFlight.removeAll(requests.cancelForSpace(disks.poll(cluster, inFlight, now)));
-        requests.restoreOrders(observation.idle());
+        inFlight.removeAll(requests.cancelForSpace(disks.poll(poll.cluster(), inFlight, poll.now())));
+        return inFlight;
+    }
+
+    /** Returns why the health gate is not open, and what holds up the copies in flight. */
+    private List<String> describeObstacles(List<ObservedMove> inFlight) {
         List<String> holdReasons = new ArrayList<>(gate.reasons());
         disks.uncancelled().stream().limit(3).forEach(holdReasons::add);
         stalls.describeFallingBehind(brokers.online()).ifPresent(holdReasons::add);
@@ -221,13 +249,16 @@ public final class MoveLoop {
                 .limit(3)
                 .forEach(holdReasons::add);
         futile.uncancelled().stream().limit(3).forEach(holdReasons::add);
-        List<Candidate> admitted = admit(
-                observation.idle(),
-                inFlight,
-                cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(),
-                holdReasons);
-        List<Candidate> chosen =
-                checkReceivers(state, claimBrokers(admitted, inFlight), observation.idle(), inFlight, holdReasons);
+        return holdReasons;
+    }
+
+    /** Starts what may start, and adds to {@code holdReasons} why the rest may not. */
+    private Starts startNextMoves(
+            Poll poll, List<ObservedMove> idle, List<ObservedMove> inFlight, List<String> holdReasons) {
+        PolledCluster cluster = poll.cluster();
+        List<Candidate> admitted = admit(idle, inFlight, poll, holdReasons);
+        List<Candidate> chosen = clearance.checkReceivers(
+                poll.state(), clearance.claimBrokers(admitted, inFlight), idle, inFlight, holdReasons);
         holdReasons.addAll(context.claims().reasons());
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
         conflict.ifPresent(holdReasons::add);
@@ -237,11 +268,11 @@ public final class MoveLoop {
         startRate.recordStarts(started.count());
         started.refused().forEach(this::reportSettled);
         holdReasons.addAll(started.reasons());
-        onlyWaits = gate.opening() == HealthGate.Opening.OPEN
+        polls.setOnlyWaits(gate.opening() == HealthGate.Opening.OPEN
                 && table.count(MoveState.IN_FLIGHT) == inFlight.size()
                 && table.count(MoveState.WAITING_FOR_OTHERS) == 0
                 && admitted.isEmpty()
-                && !inFlight.isEmpty();
+                && !inFlight.isEmpty());
         int inFlightCount = inFlight.size() + started.count();
         // If nothing runs, the next poll reads the topics of the next pending moves. This is not the time window.
         if (inFlightCount == 0) {
@@ -250,93 +281,26 @@ public final class MoveLoop {
             context.control().setCopying(true);
             order.resetWindow();
         }
+        return new Starts(chosen, conflict.isPresent(), inFlightCount);
+    }
 
-        ForeignCopies foreign = ForeignCopies.in(observation, brokers);
+    private void reportHoldingAndProgress(List<String> holdReasons, ForeignCopies foreign) {
         // These come first, because a halt shows only the first few reasons.
         holdReasons.addAll(0, foreign.endless().stream().limit(3).toList());
         foreign.awaited().stream().limit(3).forEach(holdReasons::add);
         reporter.reportHolding(holdReasons);
         reporter.reportProgress(meter.progress(context.now(), reporter.phase()));
-        // Polls again early once a quarter of the copies have ended, to refill their slots. With nothing left to
-        // start, only the end of all copies does that, and the next poll may be put off for 20 times as long as this
-        // one took to read, to spare busy brokers.
-        var wakeUp = hasMoreToStart(inFlight, chosen)
-                ? new RunControl.WakeUpCheck(() -> areInFlightAtMost(inFlightCount * 3 / 4), 0)
-                : new RunControl.WakeUpCheck(() -> areInFlightAtMost(0), 20 * readNanos);
-        List<String> missing = table.isSettled() ? List.of() : describeMissing(inFlight, holdReasons);
-        // Waiting for another run to free the throttle, or for another tool to release its claim, is no stall.
-        Object mark =
-                conflict.isPresent() || (inFlightCount == 0 && context.claims().waitsForRival())
-                        ? RunControl.WAITING
-                        : progressMark(foreign);
-        return new PollResult(missing, mark, inFlightCount > 0 ? Optional.of(wakeUp) : Optional.empty())
-                .blindIfPresent(
-                        undescribed
-                                ? Optional.of("the topics of some copies cannot be described")
-                                : view.unmeasured(inFlight, brokers.online()));
-    }
-
-    /** Returns the values whose change can let a move start although the cluster has not changed. */
-    private List<Object> controls() {
-        RunControl control = context.control();
-        return List.of(
-                control.isPaused(),
-                control.closedWindow(),
-                context.throttle().rate(),
-                startRate.allowed(context.nanos()) > 0);
     }
 
     /**
-     * Halts the run if a receiver would delete records, and returns the steps that need not wait because that is unknown. A rollback never
-     * halts or waits for that: {@link StartDecision} has skipped the moves with a certain loss.
+     * Polls again early once a quarter of the copies have ended, to refill their slots. With nothing left to start, only the end of all
+     * copies does that, and the next poll may be put off for 20 times as long as this one took to read, to spare busy brokers.
      */
-    private List<Candidate> checkReceivers(
-            ClusterState state,
-            List<Candidate> chosen,
-            List<ObservedMove> idle,
-            List<ObservedMove> inFlight,
-            List<String> holdReasons) {
-        if (isGoingBack()) {
-            return chosen;
-        }
-        var observed = idle.stream().collect(Collectors.toMap(ObservedMove::number, move -> move));
-        List<Handover> starting = chosen.stream()
-                .flatMap(step -> handovers(
-                        state, Objects.requireNonNull(observed.get(step.move())), step.target(), step.bytes()))
-                .toList();
-        var copying = inFlight.stream()
-                .flatMap(move -> handovers(state, move, move.reassignment().target(), table.bytes(move.number())));
-        context.receivers()
-                .check(state, Stream.concat(starting.stream(), copying).toList(), starting);
-        List<Candidate> cleared = new ArrayList<>();
-        List<String> delays = new ArrayList<>();
-        for (Candidate step : chosen) {
-            context.receivers()
-                    .reasonToDelay(table.partition(step.move()))
-                    .ifPresentOrElse(delays::add, () -> cleared.add(step));
-        }
-        delays.stream().limit(3).forEach(holdReasons::add);
-        return cleared;
-    }
-
-    /** Returns the handovers of a whole move, and those of its present step. */
-    private Stream<Handover> handovers(ClusterState state, ObservedMove move, List<Integer> step, long bytes) {
-        return Stream.concat(
-                Handover.forMove(state, table.move(move.number()), bytes), StepCheck.leadHandovers(move, step, bytes));
-    }
-
-    /** Updates the run's claims to the brokers of these steps and copies, and returns the steps whose brokers it holds. */
-    private List<Candidate> claimBrokers(List<Candidate> steps, List<ObservedMove> inFlight) {
-        if (!context.claims().isEnabled()) {
-            return steps;
-        }
-        var work = Stream.concat(
-                steps.stream().map(Candidate::brokers),
-                inFlight.stream().map(move -> move.reassignment().replicas()));
-        context.claims().hold(work.toList(), brokers.online(), context);
-        return steps.stream()
-                .filter(step -> context.claims().covers(step.brokers()))
-                .toList();
+    private Optional<RunControl.WakeUpCheck> chooseWakeUp(Poll poll, List<ObservedMove> inFlight, Starts starts) {
+        var wakeUp = hasMoreToStart(inFlight, starts.chosen())
+                ? new RunControl.WakeUpCheck(() -> areInFlightAtMost(starts.inFlightCount() * 3 / 4), 0)
+                : new RunControl.WakeUpCheck(() -> areInFlightAtMost(0), 20 * poll.readNanos());
+        return starts.inFlightCount() > 0 ? Optional.of(wakeUp) : Optional.empty();
     }
 
     private void updateCordons(PolledCluster cluster) {
@@ -392,17 +356,14 @@ public final class MoveLoop {
 
     /** Returns what may start now, and adds to {@code holding} why the rest may not. Only a full poll starts moves. */
     private List<Candidate> admit(
-            List<ObservedMove> idle,
-            List<ObservedMove> inFlight,
-            Optional<PolledCluster> fullPoll,
-            List<String> holding) {
+            List<ObservedMove> idle, List<ObservedMove> inFlight, Poll poll, List<String> holding) {
         List<String> closedWindowReasons = context.control().windowReasons();
         holding.addAll(closedWindowReasons);
         if (context.control().requested() == Stop.DRAIN && !isGoingBack()) {
             holding.add("the run is draining");
         } else if (context.control().isPaused() && !isGoingBack()) {
             holding.add("the run is paused");
-        } else if (fullPoll.isEmpty()) {
+        } else if (!poll.isFull()) {
             holding.addAll(pendingReasons);
         } else if (gate.opening() != HealthGate.Opening.CLOSED) {
             // While the time window is closed, only steps of a rollback that copy nothing may start. A rollback that
@@ -420,7 +381,7 @@ public final class MoveLoop {
                     move, table.bytes(move.number()), meter.writeRate(move.number()), brokers.online()));
             Decision decided = decision.decide(
                     allowed,
-                    fullPoll.get(),
+                    poll.cluster(),
                     gate.slots(context.limits().slots()),
                     large,
                     startRate.allowed(context.nanos()));

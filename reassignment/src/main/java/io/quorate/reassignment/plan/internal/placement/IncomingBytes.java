@@ -90,32 +90,35 @@ public final class IncomingBytes {
         this.minDirRoomToMaxUsage = minDirFree.clone();
         double[][] heldByBroker = replicaCountsAsBytes(cluster);
         for (int broker = 0; broker < minDirFree.length; broker++) {
-            List<LogDirRoom> logDirs = cluster.brokers().get(broker).logDirs();
-            double[] heldByDir = heldByBroker[broker];
-            int[] openDirs = IntStream.range(0, logDirs.size())
-                    .filter(dir -> !logDirs.get(dir).cordoned()
-                            && logDirs.get(dir).usableBytes().isPresent())
-                    .toArray();
-            openDirCount[broker] = openDirs.length;
-            for (int dir : openDirs) {
-                DiskSpace disk = diskSpaceOf(logDirs.get(dir));
-                long free = disk.free();
-                long roomToHighUsage = disk.isKnown() ? disk.roomUpTo(DiskSpace.HIGH_USAGE) : UNKNOWN;
-                long spare = disk.spare();
-                totalUntilHighUsage[broker] = Math.min(
-                        totalUntilHighUsage[broker],
-                        totalUntilDirReceives(roomToHighUsage, heldByDir[dir], heldByDir, openDirs));
-                if (maxUsage < 1) {
-                    minDirRoomToMaxUsage[broker] = Math.min(minDirRoomToMaxUsage[broker], disk.roomUpTo(maxUsage));
-                }
-                maxReserve[broker] = Math.max(maxReserve[broker], disk.maxReplicaReserve());
-                minDirFree[broker] = Math.min(minDirFree[broker], free);
-                minDirSpare[broker] = Math.min(minDirSpare[broker], spare);
-                totalUntilFull[broker] = Math.min(
-                        totalUntilFull[broker], totalUntilDirReceives(free, heldByDir[dir], heldByDir, openDirs));
-                totalUntilSpareUsed[broker] = Math.min(
-                        totalUntilSpareUsed[broker], totalUntilDirReceives(spare, heldByDir[dir], heldByDir, openDirs));
+            measureOpenDirs(broker, cluster.brokers().get(broker).logDirs(), heldByBroker[broker]);
+        }
+    }
+
+    /** Sets a broker's limits from its log dirs that are not cordoned and report their free space. */
+    private void measureOpenDirs(int broker, List<LogDirRoom> logDirs, double[] heldByDir) {
+        int[] openDirs = IntStream.range(0, logDirs.size())
+                .filter(dir -> !logDirs.get(dir).cordoned()
+                        && logDirs.get(dir).usableBytes().isPresent())
+                .toArray();
+        openDirCount[broker] = openDirs.length;
+        for (int dir : openDirs) {
+            DiskSpace disk = diskSpaceOf(logDirs.get(dir));
+            long free = disk.free();
+            long roomToHighUsage = disk.isKnown() ? disk.roomUpTo(DiskSpace.HIGH_USAGE) : UNKNOWN;
+            long spare = disk.spare();
+            totalUntilHighUsage[broker] = Math.min(
+                    totalUntilHighUsage[broker],
+                    totalUntilDirReceives(roomToHighUsage, heldByDir[dir], heldByDir, openDirs));
+            if (maxUsage < 1) {
+                minDirRoomToMaxUsage[broker] = Math.min(minDirRoomToMaxUsage[broker], disk.roomUpTo(maxUsage));
             }
+            maxReserve[broker] = Math.max(maxReserve[broker], disk.maxReplicaReserve());
+            minDirFree[broker] = Math.min(minDirFree[broker], free);
+            minDirSpare[broker] = Math.min(minDirSpare[broker], spare);
+            totalUntilFull[broker] =
+                    Math.min(totalUntilFull[broker], totalUntilDirReceives(free, heldByDir[dir], heldByDir, openDirs));
+            totalUntilSpareUsed[broker] = Math.min(
+                    totalUntilSpareUsed[broker], totalUntilDirReceives(spare, heldByDir[dir], heldByDir, openDirs));
         }
     }
 

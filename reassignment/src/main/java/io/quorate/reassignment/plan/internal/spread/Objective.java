@@ -173,6 +173,10 @@ final class Objective {
         if (!spreadsTopics) {
             relaxDiskBandsToFullestBroker();
         }
+        raiseWeightsOfNewBrokers(request);
+    }
+
+    private void raiseWeightsOfNewBrokers(ReassignmentRequest request) {
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             if (spreadsTopics && task.receives[broker] && request.movement() == MovementPolicy.NEW_BROKERS_ONLY) {
                 disk.weightAbove[broker] *= NEW_BROKER_OVERFILL_MULTIPLIER;

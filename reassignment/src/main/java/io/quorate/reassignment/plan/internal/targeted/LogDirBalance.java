@@ -194,6 +194,15 @@ public final class LogDirBalance {
                     goal.logDir() + " keeps " + Text.count(slotsInDir.size() - moved, "replica")
                             + " of pinned or out-of-scope partitions. Do not remove its disk yet."));
         }
+        warnings.addAll(warnOfFilledDirs(broker, room, largestReplica));
+        MovementBound bound =
+                new MovementBound(moved, moved, movedBytes, movedBytes, MovementBound.Proof.FORCED, List.of());
+        return new Placement(cluster, bound, warnings, List.of(), balance.moves);
+    }
+
+    /** Warns of each log dir that receives more than its spare bytes. {@code room} has what each can still take after the moves. */
+    private static List<PlanWarning> warnOfFilledDirs(PlacementBroker broker, long[] room, long largestReplica) {
+        List<PlanWarning> warnings = new ArrayList<>();
         for (int other = 0; other < room.length; other++) {
             LogDirRoom disk = broker.logDirs().get(other);
             // Only a log dir that may receive has a room of 0 or more. It receives its initial room less its remaining
@@ -207,9 +216,7 @@ public final class LogDirBalance {
                                 + " %. Move replicas to other brokers first."));
             }
         }
-        MovementBound bound =
-                new MovementBound(moved, moved, movedBytes, movedBytes, MovementBound.Proof.FORCED, List.of());
-        return new Placement(cluster, bound, warnings, List.of(), balance.moves);
+        return warnings;
     }
 
     /**
