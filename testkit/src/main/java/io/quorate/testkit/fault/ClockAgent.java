@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.fault;
 
-import io.quorate.testkit.fault.internal.NodeClock;
 import io.quorate.testkit.internal.StaticCalls;
+import io.quorate.testkit.time.internal.NodeClock;
 import java.io.IOException;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.IllegalClassFormatException;

@@ -4,7 +4,7 @@ package io.quorate.testkit.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.testkit.fault.internal.NodeClock;
+import io.quorate.testkit.time.internal.NodeClock;
 import java.io.InputStream;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the faults share with the delivery check, and with the processes of nodes. It is not API. */
+/** What the faults share with the delivery check. It is not API. */
 @NullMarked
 package io.quorate.testkit.fault.internal;
 

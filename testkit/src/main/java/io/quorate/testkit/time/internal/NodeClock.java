@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.fault.internal;
+package io.quorate.testkit.time.internal;
 
 /**
  * The clock that a Kafka node reads after a test has shifted the node's time. It runs on the class path of any Kafka release, so it uses
