@@ -174,6 +174,20 @@ final class RunOpening {
             beginRun();
             return;
         }
+        requireRollCanContinue(isRolling);
+
+        // Once the run has begun to stop nodes, the preflight of a plan with rolls is not enforced: nodes that are down
+        // or upgraded already would fail it if the plan was made again.
+        if (plan.rolls().isEmpty() || journal.nodesWithStopIntent().isEmpty()) {
+            requireExecutable(START);
+        }
+        LaterConsent.recordIfGivenForPlannedLoss(plan, journal);
+        if (!isSamePlan) {
+            takeOverWithCorrectedPlan();
+        }
+    }
+
+    private void requireRollCanContinue(boolean isRolling) {
         if (!isSamePlan && !correctsSettings()) {
             throw otherPlanRefusal(START);
         }
@@ -193,31 +207,25 @@ final class RunOpening {
                     "Run " + journal.runId() + " of the same plan has begun its rollback. State: " + state() + ". "
                             + remedy(journal));
         }
+    }
 
-        // Once the run has begun to stop nodes, the preflight of a plan with rolls is not enforced: nodes that are down
-        // or upgraded already would fail it if the plan was made again.
-        if (plan.rolls().isEmpty() || journal.nodesWithStopIntent().isEmpty()) {
-            requireExecutable(START);
-        }
-        LaterConsent.recordIfGivenForPlannedLoss(plan, journal);
-        if (!isSamePlan) {
-            // The plan corrects the run's settings and takes the run over. The checks of settings must still pass.
-            refuseIfAny(
-                    START,
-                    plan.preflight().blocking().stream()
-                            .filter(finding -> SETTINGS_CHECKS.contains(finding.check()))
-                            .map(RunRefusals::problem)
-                            .toList());
-            journal.recordIntent(
-                    JournalKey.CORRECTED_PLAN,
-                    Map.of(
-                            PlanKeys.PLAN_KEY,
-                            key,
-                            PlanKeys.SECRETS_DIGEST,
-                            PlanDigestCache.of(plan).digest(secrets, journal.runId()),
-                            PlanKeys.SAVED_PLAN,
-                            planAsJson(plan)));
-        }
+    /** The plan corrects the run's settings and takes the run over. The checks of settings must still pass. */
+    private void takeOverWithCorrectedPlan() {
+        refuseIfAny(
+                START,
+                plan.preflight().blocking().stream()
+                        .filter(finding -> SETTINGS_CHECKS.contains(finding.check()))
+                        .map(RunRefusals::problem)
+                        .toList());
+        journal.recordIntent(
+                JournalKey.CORRECTED_PLAN,
+                Map.of(
+                        PlanKeys.PLAN_KEY,
+                        key,
+                        PlanKeys.SECRETS_DIGEST,
+                        PlanDigestCache.of(plan).digest(secrets, journal.runId()),
+                        PlanKeys.SAVED_PLAN,
+                        planAsJson(plan)));
     }
 
     private void openFinalization() {

@@ -34,6 +34,10 @@ public final class UpgradeStatus {
         this.outcome = journal.outcome();
         this.finished = journal.isSettled();
         this.interrupted = List.copyOf(journal.interruptedNodes());
+        this.text = describeRun(journal, lifecycle);
+    }
+
+    private String describeRun(RunJournal journal, BrokerLifecycle lifecycle) {
         List<String> lines = new ArrayList<>();
         lines.add("Run " + runId + ": " + PlanKeys.describe(plan));
         lines.add("State: " + state(journal));
@@ -47,7 +51,7 @@ public final class UpgradeStatus {
         if (!finished) {
             lines.add((outcome.isEmpty() ? "If no process is running it: " : "Next: ") + RunOpening.remedy(journal));
         }
-        this.text = Lines.joinBlocks(lines);
+        return Lines.joinBlocks(lines);
     }
 
     private static RunPhase phase(RunJournal journal) {

@@ -465,7 +465,11 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
-        return fromStatus(nodeId, "releases", answer -> answer.installObstacle(version));
+        Observed<NodeAnswer.InstallableReleases> releases =
+                fromStatus(nodeId, "releases", NodeAnswer::installableReleases);
+        return releases.value()
+                .map(known -> Observed.present(known.obstacleTo(version)))
+                .orElseGet(() -> Observed.unavailable(releases.gaps().getFirst()));
     }
 
     /**

@@ -67,26 +67,6 @@ final class NodeAnswer {
     }
 
     /**
-     * Why the host cannot install a release. The line {@code releases=} lists those that it can install, and may be blank if there are
-     * none. A line {@code obstacle.VERSION=} may say why a release is not in that list.
-     *
-     * <p>The outer {@code Optional} is whether the command answered at all, and becomes the caller's {@code Observed}. The inner one is the
-     * obstacle.
-     */
-    Optional<Optional<String>> installObstacle(KafkaVersion version) {
-        String releases = values.get("releases");
-        if (releases == null) {
-            return Optional.empty(); // unknown
-        }
-        if (List.of(releases.split("\\s*,\\s*", -1)).contains(version.toString())) {
-            return Optional.of(Optional.empty()); // known, and no obstacle
-        }
-        String why = text("obstacle." + version)
-                .orElse("it is not unpacked on the host; available releases: [" + releases + "]");
-        return Optional.of(Optional.of(why));
-    }
-
-    /**
      * The cluster id in the node's storage; empty if the command says nothing about the storage. {@code storage=empty} means that the node
      * has no metadata log, and adds a gap. Storage that was formatted again has both an id and that gap.
      */
@@ -180,5 +160,22 @@ final class NodeAnswer {
     /** The value of a key; empty if its line is missing or has no value. */
     Optional<String> text(String key) {
         return Optional.ofNullable(values.get(key)).filter(value -> !value.isEmpty());
+    }
+
+    /** The line {@code releases=}, which lists the releases that the host can install, and may be blank if there are none. */
+    record InstallableReleases(NodeAnswer answer, String listed) {
+        /** Why the host cannot install a release. A line {@code obstacle.VERSION=} may say why it is not in the list. */
+        Optional<String> obstacleTo(KafkaVersion version) {
+            if (List.of(listed.split("\\s*,\\s*", -1)).contains(version.toString())) {
+                return Optional.empty();
+            }
+            return Optional.of(answer.text("obstacle." + version)
+                    .orElse("it is not unpacked on the host; available releases: [" + listed + "]"));
+        }
+    }
+
+    /** Empty if the command says nothing about releases. */
+    Optional<InstallableReleases> installableReleases() {
+        return Optional.ofNullable(values.get("releases")).map(listed -> new InstallableReleases(this, listed));
     }
 }

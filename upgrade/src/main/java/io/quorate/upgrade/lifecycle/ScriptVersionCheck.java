@@ -22,8 +22,10 @@ final class ScriptVersionCheck {
     /** Whether the status command is known to call the script. The first scripts print no version, and neither do users' own commands. */
     private final boolean expectsVersion;
 
-    private final Map<Integer, Boolean> wasRefusedByNode = new ConcurrentHashMap<>();
-    private final Map<Integer, Integer> versionByNode = new ConcurrentHashMap<>();
+    private final Map<Integer, Script> latestByNode = new ConcurrentHashMap<>();
+
+    /** What a host's latest answer has shown of its script. */
+    private record Script(boolean isRefused, boolean hasSelectiveUndo) {}
 
     ScriptVersionCheck(CommandLifecycleBuilder settings) {
         this.expectsVersion = settings.hasStandardScript()
@@ -59,18 +61,22 @@ final class ScriptVersionCheck {
 
     void remember(int nodeId, NodeAnswer status) {
         if (status.hasState()) {
-            wasRefusedByNode.put(nodeId, findRefusal(status).isPresent());
-            versionByNode.put(nodeId, status.scriptVersion().orElse(0));
+            boolean hasSelectiveUndo = status.scriptVersion()
+                    .filter(version -> version >= OLDEST_WITH_SELECTIVE_UNDO)
+                    .isPresent();
+            latestByNode.put(nodeId, new Script(findRefusal(status).isPresent(), hasSelectiveUndo));
         }
     }
 
     /** Whether the host's latest answer came from a script that restores single keys and carries edited files; empty without an answer. */
     Optional<Boolean> hasSelectiveUndo(int nodeId) {
-        return Optional.ofNullable(versionByNode.get(nodeId)).map(version -> version >= OLDEST_WITH_SELECTIVE_UNDO);
+        return Optional.ofNullable(latestByNode.get(nodeId)).map(Script::hasSelectiveUndo);
     }
 
     /** Whether another command must wait for a new status: the script has not answered yet, or it was too old and may have been replaced. */
     boolean needsStatus(int nodeId) {
-        return wasRefusedByNode.getOrDefault(nodeId, expectsVersion);
+        return Optional.ofNullable(latestByNode.get(nodeId))
+                .map(Script::isRefused)
+                .orElse(expectsVersion);
     }
 }

@@ -44,6 +44,7 @@ import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.ChangeObstacles;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.CidrSupport;
+import io.quorate.upgrade.plan.internal.FileValues;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.StartHazards;
@@ -228,10 +229,7 @@ public final class UpgradeObserver {
     private static boolean startsDifferently(UpgradeSurvey survey, int node, BrokerSettings broker) {
         return Optional.ofNullable(survey.nextStarts().get(node))
                 .flatMap(Observed::value)
-                .filter(next -> !PendingEdits.between(
-                                        PendingEdits.loadedValues(broker, PendingEdits.COMPARED_KEYS),
-                                        next,
-                                        ConfigChange.NONE)
+                .filter(next -> !PendingEdits.between(FileValues.loadedBy(broker), next, ConfigChange.NONE)
                                 .isEmpty()
                         || !next.release()
                                 .equals(Optional.ofNullable(survey.statuses().get(node))

@@ -27,6 +27,7 @@ import io.quorate.time.Time;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.FileValues;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
@@ -347,7 +348,7 @@ final class SimulatedCluster implements PartialGateway, Time {
     }
 
     @Override
-    public Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys) {
+    public FileValues staticSettings(int brokerId, Set<String> keys) {
         beforeStaticSettingsRead.accept(brokerId);
         if (staticSettingsNeedOnlineBroker) {
             settle();
@@ -361,7 +362,7 @@ final class SimulatedCluster implements PartialGateway, Time {
         found.entrySet()
                 .removeIf(entry -> entry.getKey().matches(".*password|plugin.mode|super.users|allow.everyone.*")
                         && entry.getValue().isPresent());
-        return found;
+        return FileValues.of(found);
     }
 
     @Override

@@ -4,7 +4,9 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.Restart;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationSigns;
@@ -21,7 +23,7 @@ import java.util.TreeSet;
  * {@link MigrationRollback} would wait for them in vain. It counts them as KRaft brokers instead, so they pass the same checks, and
  * ZooKeeper is synced before they read their configs there. Then it restores them before it stops any other broker.
  */
-record FailedKraftBrokers(RunContext context, MigrationScope scope) {
+record FailedKraftBrokers(BrokerLifecycle lifecycle, RunJournal journal, MigrationScope scope) {
     /**
      * Selects them among the brokers that are missing from the signs. A broker whose process runs is left out while the quorum is down,
      * because it may only be waiting for the quorum, and also once it has been restored, because a second restore would not help it.
@@ -30,7 +32,7 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
         Set<Integer> failed = new TreeSet<>();
         for (int node : scope.brokers()) {
             if (!signs.brokers().containsKey(node) && mayHaveEnteredKraft(node, signs)) {
-                NodeStatus status = context.status(node);
+                NodeStatus status = RunContext.status(lifecycle, node);
                 if (status.isStopped() || (status.isRunning() && hasQuorum && !isRestored(node))) {
                     failed.add(node);
                 }
@@ -42,9 +44,9 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
     /** The other brokers are the evidence if this run did not take the broker out of ZooKeeper mode, as after a migration by hand. */
     private boolean mayHaveEnteredKraft(int node, MigrationSigns signs) {
         Restart.Step enteringMigration =
-                journal().restart(Purpose.MIGRATION_MODE, node).update();
-        return journal().restart(Purpose.KRAFT_MODE, node).stop().wasBegunAfter(enteringMigration)
-                || journal()
+                migrationJournal().restart(Purpose.MIGRATION_MODE, node).update();
+        return migrationJournal().restart(Purpose.KRAFT_MODE, node).stop().wasBegunAfter(enteringMigration)
+                || migrationJournal()
                         .restart(Purpose.BACK_TO_MIGRATION_MODE, node)
                         .stop()
                         .wasBegunAfter(enteringMigration)
@@ -53,18 +55,20 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
 
     private boolean isRestored(int node) {
         return hasRestoredFile(node)
-                && journal().restart(Purpose.BACK_TO_MIGRATION_MODE, node).isDone();
+                && migrationJournal()
+                        .restart(Purpose.BACK_TO_MIGRATION_MODE, node)
+                        .isDone();
     }
 
     /** Whether this run has put back the file of migration mode, and neither a later start nor a revert has replaced it. */
     boolean hasRestoredFile(int node) {
         Restart.Step restore =
-                journal().restart(Purpose.BACK_TO_MIGRATION_MODE, node).update();
+                migrationJournal().restart(Purpose.BACK_TO_MIGRATION_MODE, node).update();
         return restore.isDone()
                 && restore.wasBegunAfter(
-                        journal().restart(Purpose.KRAFT_MODE, node).stop())
+                        migrationJournal().restart(Purpose.KRAFT_MODE, node).stop())
                 && restore.wasBegunAfter(
-                        journal().restart(Purpose.RESTART, node).update());
+                        migrationJournal().restart(Purpose.RESTART, node).update());
     }
 
     static MigrationSigns countAsKraft(MigrationSigns signs, Set<Integer> brokers) {
@@ -79,10 +83,8 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
             // The intents discard the results of an earlier restore that has been undone. The roll would otherwise skip
             // the broker, or take the next process of a crash loop for the restored one.
             if (!hasRestoredFile(node)) {
-                journal().intendRestart(Purpose.BACK_TO_MIGRATION_MODE, context.status(node));
-                context.journal()
-                        .recorderOf(Purpose.BACK_TO_MIGRATION_MODE, node)
-                        .recordUpdateIntent();
+                migrationJournal().intendRestart(Purpose.BACK_TO_MIGRATION_MODE, RunContext.status(lifecycle, node));
+                journal.recorderOf(Purpose.BACK_TO_MIGRATION_MODE, node).recordUpdateIntent();
             }
         }
         try {
@@ -92,8 +94,8 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
                 throw e;
             }
             List<Integer> running = brokers.stream()
-                    .filter(node ->
-                            !hasRestoredFile(node) && context.status(node).isRunning())
+                    .filter(node -> !hasRestoredFile(node)
+                            && RunContext.status(lifecycle, node).isRunning())
                     .toList();
             if (running.isEmpty()) {
                 throw e;
@@ -105,7 +107,7 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
         }
     }
 
-    private MigrationJournal journal() {
-        return new MigrationJournal(context.journal());
+    private MigrationJournal migrationJournal() {
+        return new MigrationJournal(journal);
     }
 }

@@ -17,6 +17,7 @@ import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.FileValues;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.DetectedVersion;
 import java.time.Duration;
@@ -116,7 +117,7 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
-    public Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys) {
+    public FileValues staticSettings(int brokerId, Set<String> keys) {
         return brokerGateway.staticSettings(brokerId, keys);
     }
 

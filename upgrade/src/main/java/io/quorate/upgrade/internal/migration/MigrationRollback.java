@@ -114,7 +114,7 @@ final class MigrationRollback {
             return;
         }
         scope = scope.withBrokers(brokers);
-        FailedKraftBrokers failedBrokers = new FailedKraftBrokers(context, scope);
+        FailedKraftBrokers failedBrokers = new FailedKraftBrokers(context.lifecycle(), context.journal(), scope);
         MigrationSigns signs = access.pollSigns(scope);
         Set<Integer> failed = failedBrokers.find(signs, false);
         if (failed.isEmpty()) {
@@ -161,7 +161,7 @@ final class MigrationRollback {
             }
             repeatGuard.recordOrRefuseRepeat(next, signs);
             if (next == MigrationStep.BACK_TO_MIGRATION && !failedKraftBrokers.isEmpty()) {
-                new FailedKraftBrokers(context, scope)
+                new FailedKraftBrokers(context.lifecycle(), context.journal(), scope)
                         .restore(failedKraftBrokers, () -> steps().restoreFailedKraftBrokers(failedKraftBrokers));
             }
             failedKraftBrokers = Set.of();
@@ -244,7 +244,7 @@ final class MigrationRollback {
             return false;
         }
         Set<Integer> failed = findFailedKraftBrokers();
-        FailedKraftBrokers history = new FailedKraftBrokers(context, scope);
+        FailedKraftBrokers history = new FailedKraftBrokers(context.lifecycle(), context.journal(), scope);
         if (interrupted.containsAll(failed)
                 && (step == MigrationStep.ENTER_KRAFT || failed.stream().allMatch(history::hasRestoredFile))) {
             return false;
@@ -261,7 +261,7 @@ final class MigrationRollback {
         strandedBrokers = steps().strandedBrokers().stoppedIds();
         MigrationSigns signs =
                 MigrationAccess.requireNotDenied(access.readSignsWithRetry(refreshScope(), context.lifecycle()));
-        return new FailedKraftBrokers(context, scope)
+        return new FailedKraftBrokers(context.lifecycle(), context.journal(), scope)
                 .find(signs, steps().controllers().hasRunningMajority());
     }
 

@@ -113,7 +113,7 @@ final class MigrationUpdate implements NodeUpdate {
     /** A failure never takes back the record of an earlier write, whose effect is unknown. */
     private void removeZooKeeperSettings(RunContext context, int controller) {
         MigrationJournal journal = new MigrationJournal(context.journal());
-        ConfigChange change = new SnapshotInterval(context, scope, controller)
+        ConfigChange change = new SnapshotInterval(context.lifecycle(), context.journal(), scope, controller)
                 .withOperatorsValue(MigrationSettings.of(scope.plan()).finalized());
         Runnable write = () -> context.lifecycle().applyConfig(context.journal().fence(), controller, change);
         boolean mayHaveBeenWritten = journal.mayLackFlag(controller);
@@ -122,7 +122,8 @@ final class MigrationUpdate implements NodeUpdate {
             write.run();
             return;
         }
-        new FinalizingWrite(context, scope.controllers(), Set.of(MigrationSettings.FLAG, "zookeeper.connect"))
+        new FinalizingWrite(
+                        context.lifecycle(), scope.controllers(), Set.of(MigrationSettings.FLAG, "zookeeper.connect"))
                 .run(write, () -> journal.recordFlagPresent(controller));
     }
 

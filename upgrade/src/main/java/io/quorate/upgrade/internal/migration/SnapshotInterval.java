@@ -2,7 +2,8 @@
 package io.quorate.upgrade.internal.migration;
 
 import io.quorate.upgrade.internal.run.JournalKey;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.migration.plan.internal.MigrationSettings;
 import io.quorate.upgrade.plan.internal.Changes;
@@ -14,15 +15,15 @@ import java.util.Set;
  * Keeps the snapshot interval that the operator wrote into a controller's file. If the brokers accept SCRAM, the plan replaces it with a
  * temporary one until the finalization. {@link Controllers} has it saved, and {@link MigrationUpdate} has it written back.
  */
-record SnapshotInterval(RunContext context, MigrationScope scope, int controller) {
+record SnapshotInterval(BrokerLifecycle lifecycle, RunJournal journal, MigrationScope scope, int controller) {
     private static final String KEY = "metadata.log.max.snapshot.interval.ms";
 
     /** Must precede each write of the plan's settings to the controller's file. */
     void saveOperatorsValue() {
         if (MigrationSettings.of(scope.plan()).finalized().unset().contains(KEY)) {
             readOperatorsValue()
-                    .ifPresent(value -> context.journal()
-                            .recordIntent(JournalKey.snapshotInterval(controller), Map.of("value", value)));
+                    .ifPresent(value ->
+                            journal.recordIntent(JournalKey.snapshotInterval(controller), Map.of("value", value)));
         }
     }
 
@@ -32,8 +33,7 @@ record SnapshotInterval(RunContext context, MigrationScope scope, int controller
             return finalization;
         }
         return readOperatorsValue()
-                .or(() -> context.journal()
-                        .intentOfAnyRun(JournalKey.snapshotInterval(controller))
+                .or(() -> journal.intentOfAnyRun(JournalKey.snapshotInterval(controller))
                         .map(values -> values.get("value")))
                 .map(value -> Changes.merge(finalization, ConfigChange.setting(KEY, value)))
                 .orElse(finalization);
@@ -41,7 +41,7 @@ record SnapshotInterval(RunContext context, MigrationScope scope, int controller
 
     /** Empty if the file has no interval, has the temporary one, or cannot be read. */
     private Optional<String> readOperatorsValue() {
-        return context.lifecycle()
+        return lifecycle
                 .nextStart(controller, Set.of(KEY))
                 .value()
                 .map(next -> next.settings().get(KEY))

@@ -133,7 +133,7 @@ record ZooKeeperSync(
     void requireMatchOrConsentWithoutQuorum() {
         List<String> differences =
                 comparison.topicDifferences().stream().map(Difference::text).toList();
-        LossConsent consent = new LossConsent(context);
+        LossConsent consent = new LossConsent(context.plan(), context.journal());
         if (!differences.isEmpty() && !consent.hasNewReason()) {
             List<String> reasons = new ArrayList<>(List.of("The rollback stopped, because it would lose topics or"
                     + " partitions that the quorum had not written to ZooKeeper when it went down."));

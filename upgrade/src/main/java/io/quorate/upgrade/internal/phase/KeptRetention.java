@@ -20,6 +20,7 @@ import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FileValues;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -123,35 +124,29 @@ record KeptRetention(RunContext context, Roll undoRoll) {
                 continue;
             }
             BrokerSettings reported = online.get(node);
-            Map<String, Optional<String>> values = new TreeMap<>();
-            PendingEdits.writeInto(planned, values);
-            if (reported != null) {
-                values.putAll(PendingEdits.loadedValues(reported, PendingEdits.COMPARED_KEYS));
-            } else {
-                context.readNextStart(node).map(PendingEdits::validValues).ifPresent(values::putAll);
-            }
-            values.keySet().retainAll(keys);
+            FileValues seen = reported != null
+                    ? FileValues.loadedBy(reported)
+                    : context.readNextStart(node).map(FileValues::validIn).orElse(FileValues.UNKNOWN);
+            FileValues values = FileValues.writtenBy(planned).with(seen).only(keys::contains);
             // A broker that is down is assumed to have the other settings of one that runs.
             BrokerSettings base = reported != null
                     ? reported
                     : online.values().stream().findFirst().orElse(KAFKA_DEFAULTS);
-            BrokerSettings present = Changes.settingsAfter(asChange(values), base);
+            BrokerSettings present = Changes.settingsAfter(values.asChange(), base);
             BrokerSettings restored = Changes.settingsAfter(valuesAfterRollback(node), present);
             boolean isOnlyStaged = isPod
                     && InheritedChange.Defaults.of(present, restored)
                             .equals(InheritedChange.Defaults.of(present, present))
                     && Tiering.isEnabled(present) == Tiering.isEnabled(restored);
             if (isOnlyStaged) {
-                PendingEdits.writeInto(planned, values);
+                values = values.with(planned);
                 present = Changes.settingsAfter(planned, base);
             }
             // A broker reports the value of a reference, and the file must keep the reference.
-            planned.set().forEach((key, value) -> {
-                if (BrokerKeys.hasVariable(value)) {
-                    values.put(key, Optional.of(value));
-                }
-            });
-            brokers.add(new Broker(node, asChange(values), present, restored, isOnlyStaged));
+            Map<String, String> references = new TreeMap<>(planned.set());
+            references.values().removeIf(value -> !BrokerKeys.hasVariable(value));
+            brokers.add(new Broker(
+                    node, values.with(FileValues.setting(references)).asChange(), present, restored, isOnlyStaged));
         }
         return brokers;
     }
@@ -239,7 +234,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
     }
 
     private void addKeptValues(int node, ConfigChange values, boolean areOnlyStaged) {
-        KeptSettings kept = new KeptSettings(context, node);
+        KeptSettings kept = new KeptSettings(context.journal(), node);
         ConfigChange merged = Changes.merge(kept.values(), values);
         if (!merged.equals(kept.values())) {
             kept.record(merged, areOnlyStaged);
@@ -249,7 +244,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
     private void warnOfKeptValues() {
         Map<List<ConfigChange>, Set<Integer>> nodesByValues = new LinkedHashMap<>();
         for (int node : context.plan().nodeIds()) {
-            ConfigChange kept = new KeptSettings(context, node).values();
+            ConfigChange kept = new KeptSettings(context.journal(), node).values();
             if (!kept.isEmpty()) {
                 ConfigChange before = filterKeys(previous(node).journaledValues(), Changes.keys(kept)::contains);
                 nodesByValues
@@ -280,7 +275,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
     }
 
     private boolean hasNothingToRestore(int node) {
-        ConfigChange kept = new KeptSettings(context, node).values();
+        ConfigChange kept = new KeptSettings(context.journal(), node).values();
         if (kept.isEmpty()
                 || !context.journal().node(node).isForwardRestartDone()
                 || context.journal().interruptedNodes().contains(node)) {
@@ -288,9 +283,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
         }
         Predicate<String> isRestored = key -> !Changes.keys(kept).contains(key);
         NodeStatus status = context.status(node);
-        Map<String, Optional<String>> keptValues = new TreeMap<>();
-        PendingEdits.writeInto(kept, keptValues);
-        keptValues.keySet().retainAll(PendingEdits.COMPARED_KEYS);
+        FileValues keptValues = FileValues.writtenBy(kept).only(PendingEdits.COMPARED_KEYS::contains);
         return status.isRunning()
                 && (context.plan().request().target().isEmpty()
                         || (status.version().isPresent() && status.version().equals(undoRoll.version())))
@@ -318,16 +311,6 @@ record KeptRetention(RunContext context, Roll undoRoll) {
     }
 
     static ConfigChange filterKeys(ConfigChange change, Predicate<String> isIncluded) {
-        Map<String, Optional<String>> values = new TreeMap<>();
-        PendingEdits.writeInto(change, values);
-        values.keySet().removeIf(isIncluded.negate());
-        return asChange(values);
-    }
-
-    private static ConfigChange asChange(Map<String, Optional<String>> values) {
-        Map<String, String> set = new TreeMap<>();
-        Set<String> unset = new TreeSet<>();
-        values.forEach((key, value) -> value.ifPresentOrElse(text -> set.put(key, text), () -> unset.add(key)));
-        return Changes.unchecked(set, unset);
+        return FileValues.writtenBy(change).only(isIncluded).asChange();
     }
 }

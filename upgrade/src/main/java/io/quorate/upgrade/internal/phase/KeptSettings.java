@@ -3,7 +3,6 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.internal.config.PrefixedKeys;
 import io.quorate.upgrade.internal.run.JournalKey;
-import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
@@ -15,7 +14,7 @@ import java.util.TreeMap;
  * The journal entry with the values that a rollback gives a node in place of its previous ones, because those would delete records.
  * {@link KeptRetention} writes it, and {@link PreviousSettings} applies it. A revert ignores it, and a corrected plan cancels it.
  */
-record KeptSettings(RunContext context, int nodeId) {
+record KeptSettings(RunJournal journal, int nodeId) {
     private static final String SET_PREFIX = "set ";
     private static final String UNSET_PREFIX = "unset ";
 
@@ -41,11 +40,11 @@ record KeptSettings(RunContext context, int nodeId) {
         if (areOnlyStaged) {
             entries.put(STAGED, "true");
         }
-        context.journal().recordIntent(JournalKey.keptSettings(nodeId), entries);
+        journal.recordIntent(JournalKey.keptSettings(nodeId), entries);
     }
 
     private Map<String, String> entries() {
-        RunJournal journal = context.journal();
+
         boolean applies = journal.mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
                 && journal.positionOfIntent(JournalKey.keptSettings(nodeId))
                         > journal.positionOfIntent(JournalKey.CORRECTED_PLAN);

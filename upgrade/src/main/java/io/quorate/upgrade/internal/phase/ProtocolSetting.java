@@ -3,8 +3,8 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.upgrade.internal.run.FinalizingWrite;
 import io.quorate.upgrade.internal.run.JournalKey;
-import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import java.util.Map;
 import java.util.Set;
 
@@ -27,13 +27,13 @@ record ProtocolSetting(RunJournal journal) {
     }
 
     /** Runs the write that removes the setting. A failure never takes back the record of an earlier write, whose effect is unknown. */
-    void remove(RunContext context, int broker, Runnable write) {
+    void remove(BrokerLifecycle lifecycle, Set<Integer> nodes, int broker, Runnable write) {
         if (journal.mayLackProtocolSetting(broker)) {
             write.run();
             return;
         }
         journal.recordIntent(JournalKey.protocolSetting(broker), Map.of("removed", "true"));
-        new FinalizingWrite(context, context.plan().nodeIds(), Set.of(KEY)).run(write, () -> recordPresent(broker));
+        new FinalizingWrite(lifecycle, nodes, Set.of(KEY)).run(write, () -> recordPresent(broker));
     }
 
     private void recordPresent(int broker) {

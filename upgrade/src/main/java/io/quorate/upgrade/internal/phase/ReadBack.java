@@ -13,6 +13,7 @@ import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FileValues;
 import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -111,7 +112,8 @@ public final class ReadBack {
             throw RunStoppedException.blocked(Problem.Kind.CONFLICT, reasons);
         }
         if (roll.purpose() != Roll.Purpose.BACK) {
-            new UnverifiedListeners(context, roll).reportTo(this::noteUnverified);
+            new UnverifiedListeners(context.plan(), context.gateway(), context.journal(), roll)
+                    .reportTo(this::noteUnverified);
         }
         nodesByOverrideWarning.forEach(
                 (text, nodes) -> context.tracker().warn("On " + Text.named("node", nodes) + ", " + text + "."));
@@ -170,12 +172,12 @@ public final class ReadBack {
     /** Reads the broker's settings and describes those that differ. Collects a warning for each value that cannot be compared. */
     private List<String> compareSettings(int nodeId) {
         ConfigChange expectedChange = expectedChange(nodeId);
-        Map<String, Optional<String>> reported = context.gateway().staticSettings(nodeId, Changes.keys(expectedChange));
+        FileValues reported = context.gateway().staticSettings(nodeId, Changes.keys(expectedChange));
         List<String> differences = new ArrayList<>();
         Map<String, Set<String>> unverifiedKeysByReason = new TreeMap<>();
         for (String key : Changes.keys(expectedChange)) {
             String expected = expectedChange.set().get(key);
-            Optional<String> found = reported.getOrDefault(key, Optional.of(Secrets.HIDDEN));
+            Optional<String> found = reported.valueOrHidden(key);
             // A key that the roll removes must be absent. A key that it sets must be present, with that value.
             if (expected == null
                     ? found.isPresent() && !NODE_ID_KEYS.contains(key)
@@ -285,12 +287,13 @@ public final class ReadBack {
         if (keys.isEmpty()) {
             return;
         }
-        Map<String, Optional<String>> reported = readIfPossible(nodeId, keys);
+        FileValues reported = readIfPossible(nodeId, keys);
         // A node that needed no restart may never have been upgraded, so it is named only for a value of the plan.
         List<String> settings = keys.stream()
                 .filter(key -> wasRestarted
-                        || Optional.ofNullable(change.set().get(key)).equals(reported.get(key)))
-                .map(key -> reported.containsKey(key) ? describeSetting(key, reported.get(key)) : key)
+                        || reported.isKnownAs(
+                                key, Optional.ofNullable(change.set().get(key))))
+                .map(key -> reported.isKnown(key) ? describeSetting(key, reported.valueIfSet(key)) : key)
                 .toList();
         if (!settings.isEmpty()) {
             nodesByRemainingSettings
@@ -300,13 +303,13 @@ public final class ReadBack {
     }
 
     /** The warning names the keys even if their values cannot be read. */
-    private Map<String, Optional<String>> readIfPossible(int nodeId, Set<String> keys) {
+    private FileValues readIfPossible(int nodeId, Set<String> keys) {
         try {
             return context.plan().brokerIds().contains(nodeId)
                     ? context.gateway().staticSettings(nodeId, keys)
-                    : Map.of();
+                    : FileValues.UNKNOWN;
         } catch (KafkaException _) {
-            return Map.of();
+            return FileValues.UNKNOWN;
         }
     }
 

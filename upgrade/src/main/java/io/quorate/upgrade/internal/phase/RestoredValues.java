@@ -4,14 +4,11 @@ package io.quorate.upgrade.internal.phase;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.secret.Secrets;
-import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.plan.internal.PendingEdits;
-import java.util.Map;
+import io.quorate.upgrade.plan.internal.FileValues;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -19,15 +16,11 @@ import java.util.TreeSet;
  * other than that and the previous one is the operator's choice, and stays.
  *
  * @param keys the restored keys, without those that {@link KeptSettings} holds
- * @param ofRun the values that the run gave the node; an empty one stands for a key that is not set, here and in the other maps
+ * @param ofRun the values that the run gave the node
  * @param previous the previous values, as far as they are journaled
  * @param inFile the present values, as far as they can be read and compared
  */
-record RestoredValues(
-        Set<String> keys,
-        Map<String, Optional<String>> ofRun,
-        Map<String, Optional<String>> previous,
-        Map<String, Optional<String>> inFile) {
+record RestoredValues(Set<String> keys, FileValues ofRun, FileValues previous, FileValues inFile) {
     /** With this value, only its name can make a key a secret. */
     private static final String ANY_TEXT = "text";
 
@@ -35,20 +28,16 @@ record RestoredValues(
     static RestoredValues read(RunContext context, int nodeId) {
         PreviousSettings settings = PreviousSettings.ofCurrentCall(context, nodeId);
         Set<String> keys = settings.changedKeys();
-        keys.removeAll(Changes.keys(new KeptSettings(context, nodeId).values()));
-        Map<String, Optional<String>> ofRun = asMap(context.plan().change(nodeId));
+        keys.removeAll(Changes.keys(new KeptSettings(context.journal(), nodeId).values()));
+        FileValues ofRun = FileValues.writtenBy(context.plan().change(nodeId));
         Set<String> comparable = new TreeSet<>(keys);
-        comparable.removeIf(key -> !ofRun.containsKey(key)
+        comparable.removeIf(key -> !ofRun.isKnown(key)
                 || Secrets.isSecret(key, ANY_TEXT)
-                || Secrets.isSecret(
-                        key, ofRun.getOrDefault(key, Optional.empty()).orElse(ANY_TEXT)));
+                || Secrets.isSecret(key, ofRun.valueIfSet(key).orElse(ANY_TEXT)));
         Optional<NextStart> file = comparable.isEmpty() ? Optional.empty() : context.readNextStart(nodeId, comparable);
-        Map<String, Optional<String>> inFile = new TreeMap<>();
-        file.ifPresent(start -> comparable.stream()
-                .filter(key -> !start.unreadable().containsKey(key))
-                .forEach(key ->
-                        inFile.put(key, Optional.ofNullable(start.settings().get(key)))));
-        return new RestoredValues(keys, ofRun, asMap(settings.journaledValues()), inFile);
+        FileValues inFile =
+                file.map(start -> FileValues.readableIn(start, comparable)).orElse(FileValues.UNKNOWN);
+        return new RestoredValues(keys, ofRun, FileValues.writtenBy(settings.journaledValues()), inFile);
     }
 
     /** The keys that have the run's value again. */
@@ -65,7 +54,7 @@ record RestoredValues(
     /** The keys of which the file tells nothing. */
     Set<String> incomparableKeys() {
         Set<String> found = new TreeSet<>(keys);
-        found.removeAll(inFile.keySet());
+        found.removeAll(inFile.knownKeys());
         return found;
     }
 
@@ -74,19 +63,13 @@ record RestoredValues(
         return has(inFile, key, reported) && !has(ofRun, key, reported);
     }
 
-    private static boolean has(Map<String, Optional<String>> values, String key, Optional<String> value) {
-        if (!values.containsKey(key)) {
+    private static boolean has(FileValues values, String key, Optional<String> value) {
+        if (!values.isKnown(key)) {
             return false;
         }
-        Optional<String> held = values.getOrDefault(key, Optional.empty());
+        Optional<String> held = values.valueIfSet(key);
         return (held.isPresent() && value.isPresent())
                 ? BrokerSettings.isSameValue(held.get(), value.get())
                 : held.equals(value);
-    }
-
-    private static Map<String, Optional<String>> asMap(ConfigChange change) {
-        Map<String, Optional<String>> values = new TreeMap<>();
-        PendingEdits.writeInto(change, values);
-        return values;
     }
 }

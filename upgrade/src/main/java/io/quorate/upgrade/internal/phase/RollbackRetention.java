@@ -75,7 +75,7 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
         Observed<Map<Integer, BrokerSettings>> brokers = RequiredReads.tryOnce(context.gateway()::brokerSettings);
         if (isRead(brokers)) {
             requireNoLoss(brokers.orElse(Map.of()), restoreStoppedNodesExcept);
-        } else if (new LossConsent(context).hasNewReason() || !mayStopBroker()) {
+        } else if (new LossConsent(context.plan(), context.journal()).hasNewReason() || !mayStopBroker()) {
             warnOfUncheckedRetention(brokers);
         } else {
             restoreStoppedNodesExcept.accept(Set.of());
@@ -147,7 +147,7 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
             }
             throw unread.followedBy(
                     "The rollback could not check whether the brokers keep their retention, so it stopped no node. "
-                            + new LossConsent(context).adviceOnAcceptingLoss());
+                            + new LossConsent(context.plan(), context.journal()).adviceOnAcceptingLoss());
         }
     }
 

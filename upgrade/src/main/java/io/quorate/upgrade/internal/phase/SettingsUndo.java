@@ -215,7 +215,7 @@ record SettingsUndo(RunContext context, int nodeId) {
     }
 
     private ConfigChange keptValues() {
-        return new KeptSettings(context, nodeId).values();
+        return new KeptSettings(context.journal(), nodeId).values();
     }
 
     private PreviousSettings previous() {

@@ -5,11 +5,13 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.NodeListeners;
+import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.BrokerListeners;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.List;
@@ -27,7 +29,7 @@ import java.util.function.BiConsumer;
  * <p>The run can observe three kinds of connection: those of its own client, of a broker's followers, and of the quorum to the active
  * controller.
  */
-record UnverifiedListeners(RunContext context, Roll roll) {
+record UnverifiedListeners(UpgradePlan plan, ClusterGateway gateway, RunJournal journal, Roll roll) {
     /** The settings whose value is a list with an entry for each listener. */
     private static final Set<String> LISTENER_LIST_KEYS =
             Set.of(NodeListeners.LISTENERS, NodeListeners.ADVERTISED, NodeListeners.PROTOCOL_MAP);
@@ -44,9 +46,8 @@ record UnverifiedListeners(RunContext context, Roll roll) {
             return;
         }
         Map<Integer, BrokerSettings> brokers =
-                RequiredReads.tryOnce(context.gateway()::brokerSettings).orElse(Map.of());
-        Optional<ClusterState> state = RequiredReads.tryOnce(
-                        () -> Observed.present(context.gateway().observeReplicas()))
+                RequiredReads.tryOnce(gateway::brokerSettings).orElse(Map.of());
+        Optional<ClusterState> state = RequiredReads.tryOnce(() -> Observed.present(gateway.observeReplicas()))
                 .value();
         for (int node : nodes) {
             BrokerSettings settings = brokers.get(node);
@@ -68,15 +69,14 @@ record UnverifiedListeners(RunContext context, Roll roll) {
     }
 
     private Set<String> changedKeys(int node) {
-        return Changes.keys(context.plan().change(roll, node));
+        return Changes.keys(plan.change(roll, node));
     }
 
     /** Whether the roll changes this listener's entry in one of the lists, a TLS setting of all listeners, or a TLS setting of this one. */
     private boolean isChanged(int node, BrokerListeners listeners, String listenerName) {
         return changedKeys(node).stream().anyMatch(key -> {
             if (LISTENER_LIST_KEYS.contains(key)) {
-                String previousList =
-                        context.plan().previousSettings().getOrDefault(Changes.scopePrefix(node) + key, "");
+                String previousList = plan.previousSettings().getOrDefault(Changes.scopePrefix(node) + key, "");
                 NodeListeners previous = NodeListeners.of(Map.of(key, previousList));
                 return key.equals(NodeListeners.PROTOCOL_MAP)
                         ? !previous.protocol(listenerName)
@@ -98,8 +98,7 @@ record UnverifiedListeners(RunContext context, Roll roll) {
         return state.broker(node)
                         .filter(broker -> listeners.isAdvertisedAt(listenerName, broker.endpoint()))
                         .isPresent()
-                || (listeners.isForReplication(listenerName)
-                        && context.journal().hasResult(JournalKey.followers(node)))
+                || (listeners.isForReplication(listenerName) && journal.hasResult(JournalKey.followers(node)))
                 || (listeners.isForQuorum(listenerName)
                         && state.quorum()
                                 .value()

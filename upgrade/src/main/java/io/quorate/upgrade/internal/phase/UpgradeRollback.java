@@ -237,17 +237,7 @@ public final class UpgradeRollback {
 
     /** Performs the rollback that is possible now, or ends the run if there is none. */
     void run() {
-        // The cluster may be unable to respond without a node that this run left down. In that case the read is tried
-        // only once, and if it fails, the journal decides which rollback applies.
-        Optional<ClusterState> state = context.stoppedNodesOfRun().isEmpty()
-                ? Optional.of(new RequiredReads(context)
-                        .readState(
-                                "the finalized features",
-                                observed -> context.plan().finalization().isEmpty()
-                                        ? List.of()
-                                        : List.of(observed.features())))
-                : RequiredReads.tryOnce(() -> Observed.present(context.gateway().observe()))
-                        .value();
+        Optional<ClusterState> state = readFinalizedFeatures();
         Rollback rollback = availableRollback(context.plan(), context.journal(), state);
         context.tracker().enterPhase(RunPhase.ROLLING_BACK, "");
         List<RollbackStep> steps = switch (rollback) {
@@ -264,6 +254,39 @@ public final class UpgradeRollback {
                 && context.stoppedNodesOfRun().isEmpty()) {
             pins.rollBackShortenedPins();
         }
+        Set<Integer> stoppingNodes = runSteps(steps, state);
+        // Raises the pins that had to wait for the repair of a node. Otherwise this changes nothing more.
+        pins.rollBackShortenedPins();
+        pins.requirePinsRolledBack();
+        // These checks come last, so that such a node holds up nothing else.
+        if (!stoppingNodes.isEmpty()) {
+            throw RunStoppedException.blocked(
+                    Problem.Kind.UNSAFE,
+                    "The rollback is not complete: an earlier call may have asked the unchanged "
+                            + Text.named("node", stoppingNodes)
+                            + " to stop, and a restart is not safe now. Repeat the call after the process has exited, or"
+                            + " when the cluster is healthy. If the process is not shutting down, you can also call abandon(reason).");
+        }
+        undoRollOf(rollback)
+                .ifPresent(undoRoll -> new Membership(context).requireAddedControllersRunRelease(undoRoll.version()));
+    }
+
+    private Optional<ClusterState> readFinalizedFeatures() {
+        // The cluster may be unable to respond without a node that this run left down. In that case the read is tried
+        // only once, and if it fails, the journal decides which rollback applies.
+        return context.stoppedNodesOfRun().isEmpty()
+                ? Optional.of(new RequiredReads(context)
+                        .readState(
+                                "the finalized features",
+                                observed -> context.plan().finalization().isEmpty()
+                                        ? List.of()
+                                        : List.of(observed.features())))
+                : RequiredReads.tryOnce(() -> Observed.present(context.gateway().observe()))
+                        .value();
+    }
+
+    /** Returns the unchanged nodes that may still be shutting down, and could not be restarted safely. */
+    private Set<Integer> runSteps(List<RollbackStep> steps, Optional<ClusterState> state) {
         // Once the wait for snapshots is over, the levels have been lowered. Reading them again may need a node that is
         // down.
         boolean skipsLevels = context.journal().hasResult(JournalKey.SNAPSHOT_WAIT)
@@ -285,20 +308,7 @@ public final class UpgradeRollback {
                 }
             }
         }
-        // Raises the pins that had to wait for the repair of a node. Otherwise this changes nothing more.
-        pins.rollBackShortenedPins();
-        pins.requirePinsRolledBack();
-        // These checks come last, so that such a node holds up nothing else.
-        if (!stoppingNodes.isEmpty()) {
-            throw RunStoppedException.blocked(
-                    Problem.Kind.UNSAFE,
-                    "The rollback is not complete: an earlier call may have asked the unchanged "
-                            + Text.named("node", stoppingNodes)
-                            + " to stop, and a restart is not safe now. Repeat the call after the process has exited, or"
-                            + " when the cluster is healthy. If the process is not shutting down, you can also call abandon(reason).");
-        }
-        undoRollOf(rollback)
-                .ifPresent(undoRoll -> new Membership(context).requireAddedControllersRunRelease(undoRoll.version()));
+        return stoppingNodes;
     }
 
     /** Restores and starts the changed nodes that are down, so that those which are held back keep no others down. */

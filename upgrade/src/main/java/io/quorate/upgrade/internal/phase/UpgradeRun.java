@@ -108,39 +108,10 @@ public final class UpgradeRun {
     /** Runs the call, maps an early end to an outcome with reasons, and reports what the call leaves behind. */
     private UpgradeResult run() {
         Instant began = context.time().now();
-        Outcome outcome;
-        List<RunProblem> problems = List.of();
         new RunLogins(context).enableLoginWait();
-        try (canary) {
-            outcome = runWorkAndVerify();
-        } catch (RunStoppedException stopped) {
-            // A check or a signal has ended the run on purpose.
-            outcome = stopped.outcome();
-            problems = stopped.problems();
-        } catch (FencedException e) {
-            // A node has refused the fencing token, because it knows a higher one.
-            outcome = Outcome.FENCED;
-            problems = problemOf(Problem.Kind.CONFLICT, String.valueOf(e.getMessage()), LOST_TOKEN_REMEDY);
-        } catch (JournalInUseException e) {
-            // Another process has taken the journal over.
-            outcome = Outcome.FENCED;
-            problems = problemOf(Problem.Kind.CONFLICT, String.valueOf(e.getMessage()));
-        } catch (OperationInterruptedException e) {
-            outcome = Outcome.DETACHED;
-            problems = problemOf(Problem.Kind.FAILED, String.valueOf(e.getMessage()));
-        } catch (JournalException | KafkaException | ClusterObservationException e) {
-            // The journal or the cluster has failed. A denial or a failed login has a remedy of its own.
-            outcome = Outcome.BLOCKED;
-            Problem cause = AdminErrors.problem(new Subject.Cluster(), e);
-            problems = List.of(RunProblems.of(
-                    cause,
-                    List.of(
-                            cause.message(),
-                            AdminErrors.classify(e) == AdminErrors.Kind.DENIED
-                                            || LoginWait.failedLoginIn(e).isPresent()
-                                    ? RunStoppedException.remedyForDenial(cause)
-                                    : "Repeat the call to continue.")));
-        }
+        Ending ending = runAndCatchFailures();
+        Outcome outcome = ending.outcome();
+        List<RunProblem> problems = ending.problems();
         // If an abort or a detach has cut the wait for a login short, that signal decides the outcome.
         if (outcome == Outcome.BLOCKED
                 && context.signals().loginWait().givenUpReason().isPresent()) {
@@ -167,6 +138,42 @@ public final class UpgradeRun {
                 context.tracker().effects().changed(problems.isEmpty(), isInMidStep),
                 context.tracker().caveats(),
                 context.tracker().timings());
+    }
+
+    /** How the work of a call has ended, before the signals and the stopped nodes are taken into account. */
+    private record Ending(Outcome outcome, List<RunProblem> problems) {}
+
+    private Ending runAndCatchFailures() {
+        try (canary) {
+            return new Ending(runWorkAndVerify(), List.of());
+        } catch (RunStoppedException stopped) {
+            // A check or a signal has ended the run on purpose.
+            return new Ending(stopped.outcome(), stopped.problems());
+        } catch (FencedException e) {
+            // A node has refused the fencing token, because it knows a higher one.
+            return new Ending(
+                    Outcome.FENCED,
+                    problemOf(Problem.Kind.CONFLICT, String.valueOf(e.getMessage()), LOST_TOKEN_REMEDY));
+        } catch (JournalInUseException e) {
+            // Another process has taken the journal over.
+            return new Ending(Outcome.FENCED, problemOf(Problem.Kind.CONFLICT, String.valueOf(e.getMessage())));
+        } catch (OperationInterruptedException e) {
+            return new Ending(Outcome.DETACHED, problemOf(Problem.Kind.FAILED, String.valueOf(e.getMessage())));
+        } catch (JournalException | KafkaException | ClusterObservationException e) {
+            // The journal or the cluster has failed. A denial or a failed login has a remedy of its own.
+            Problem cause = AdminErrors.problem(new Subject.Cluster(), e);
+            return new Ending(
+                    Outcome.BLOCKED,
+                    List.of(RunProblems.of(
+                            cause,
+                            List.of(
+                                    cause.message(),
+                                    AdminErrors.classify(e) == AdminErrors.Kind.DENIED
+                                                    || LoginWait.failedLoginIn(e)
+                                                            .isPresent()
+                                            ? RunStoppedException.remedyForDenial(cause)
+                                            : "Repeat the call to continue."))));
+        }
     }
 
     private static List<RunProblem> problemOf(Problem.Kind kind, String... sentences) {

@@ -49,9 +49,9 @@ record CanaryPauses(RunContext context, Roll roll) {
      */
     Soak prepareSoak(List<NodeStep> steps, Optional<ClusterState> stateBeforeStop) {
         NodeRole role = steps.getFirst().role();
-        Optional<Duration> length = hasCanary(role) && restartedNodes(role).isEmpty()
-                ? requestedSoak().or(() -> Soak.fixedLengthByRisk(roll, steps))
-                : Optional.of(Duration.ZERO);
+        SoakLength length = hasCanary(role) && restartedNodes(role).isEmpty()
+                ? requestedSoak().<SoakLength>map(SoakLength.Fixed::new).orElseGet(() -> Soak.lengthByRisk(roll, steps))
+                : SoakLength.NONE;
         return new Soak(context, NodeSteps.ids(steps), length, stateBeforeStop);
     }
 

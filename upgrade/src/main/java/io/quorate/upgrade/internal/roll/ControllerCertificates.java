@@ -208,10 +208,10 @@ final class ControllerCertificates {
      */
     private RuntimeException failForCertificate(NodeStep step, String reason) {
         if (context.nodeUpdate().appliesRequestedSettings(context, step.nodeId(), roll)) {
-            return FailedRestart.REVERT.prepareEndOfRoll(context, step, reason, List.of(reason));
+            return FailedRestart.REVERT.prepareEndOfRoll(context.tracker(), step, reason, List.of(reason));
         }
         return FailedRestart.CHECK_AGAIN.prepareEndOfRoll(
-                context,
+                context.tracker(),
                 step,
                 reason,
                 List.of(

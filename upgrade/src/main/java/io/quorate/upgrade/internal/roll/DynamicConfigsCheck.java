@@ -26,6 +26,7 @@ import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FileValues;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import io.quorate.upgrade.version.Era;
@@ -35,7 +36,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -145,7 +145,7 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
         forgetLostValues(node);
         if (!lostKeys.isEmpty() && !NodeUpdate.leavesKraft(roll)) {
             throw FailedRestart.CHECK_AGAIN.prepareEndOfRoll(
-                    context,
+                    context.tracker(),
                     step,
                     "lacks dynamic configs",
                     List.of(
@@ -169,10 +169,10 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
                 .forEach(key -> configured.strongestValue(key).ifPresent(value -> lostValues.put(key, value.value())));
         BrokerSettings inUse = withoutDynamicValues(configured, lostKeys);
         StartVerdict verdict = judgeWithoutLostValues(node, lostValues, inUse, StartVerdict.readClusterState(context));
-        if (!new LossConsent(context).covers(verdict)) {
-            Map<String, Optional<String>> entry = new TreeMap<>();
-            PendingEdits.writeInto(Changes.unchecked(lostValues, Set.of()), entry);
-            RecordedSettings.lostDynamicValues(context, roll, node).write("", entry);
+        if (!new LossConsent(context.plan(), context.journal()).covers(verdict)) {
+
+            RecordedSettings.lostDynamicValues(context.journal(), roll, node)
+                    .writeForNoProcess(FileValues.writtenBy(Changes.unchecked(lostValues, Set.of())));
             throw new UrgentStop(context, roll, node)
                     .stopAndExplain(
                             finding + " It has started with the values of its file instead.",
@@ -185,16 +185,14 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
      * Returns the dynamic values that the broker lost at its last start and would lose again with this file; none if the file has other
      * thread counts, which may remove the cause. A value that is unreadable in the file may have been put there, and is left out.
      */
-    Map<String, String> findValuesLostAgain(int node, Map<String, Optional<String>> fileValues) {
-        RecordedSettings lost = RecordedSettings.lostDynamicValues(context, roll, node);
+    Map<String, String> findValuesLostAgain(int node, FileValues fileValues) {
+        RecordedSettings lost = RecordedSettings.lostDynamicValues(context.journal(), roll, node);
         ConfigChange edit = PendingEdits.between(
-                RecordedSettings.expected(context, node).read(),
-                PendingEdits.asNextStart(fileValues),
-                ConfigChange.NONE);
+                RecordedSettings.expected(context.journal(), node).read(), fileValues.asNextStart(), ConfigChange.NONE);
         if (!lost.isOpen() || !Collections.disjoint(Changes.keys(edit), ThreadCounts.KEYS)) {
             return Map.of();
         }
-        return PendingEdits.between(fileValues, PendingEdits.asNextStart(lost.read()), ConfigChange.NONE)
+        return PendingEdits.between(fileValues, lost.read().asNextStart(), ConfigChange.NONE)
                 .set();
     }
 
@@ -203,7 +201,7 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
             int node, Map<String, String> lostValues, BrokerSettings settings, ClusterState state) {
         StartVerdict verdict =
                 judgeWithoutLostValues(node, lostValues, withoutDynamicValues(settings, lostValues.keySet()), state);
-        LossConsent consent = new LossConsent(context);
+        LossConsent consent = new LossConsent(context.plan(), context.journal());
         return consent.covers(verdict)
                 ? List.of()
                 : List.of(
@@ -223,7 +221,7 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
                 new StartVerdict.Start(
                         node,
                         Changes.settingsAfter(Changes.unchecked(lostValues, Set.of()), inUse),
-                        PendingEdits.asNextStart(PendingEdits.loadedValues(inUse, PendingEdits.COMPARED_KEYS))));
+                        FileValues.loadedBy(inUse).asNextStart()));
     }
 
     private static BrokerSettings withoutDynamicValues(BrokerSettings settings, Collection<String> keys) {
@@ -241,7 +239,7 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
     }
 
     private void forgetLostValues(int node) {
-        RecordedSettings lost = RecordedSettings.lostDynamicValues(context, roll, node);
+        RecordedSettings lost = RecordedSettings.lostDynamicValues(context.journal(), roll, node);
         if (lost.isOpen()) {
             lost.close();
         }

@@ -2,7 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.problem.Problem;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.ProgressTracker;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
 import java.util.List;
@@ -20,11 +20,11 @@ enum FailedRestart {
     CHECK_AGAIN;
 
     /** Returns the exception to throw. Unless the node is to be reverted, it first marks the node as failed with {@code summary}. */
-    RuntimeException prepareEndOfRoll(RunContext context, NodeStep step, String summary, List<String> reasons) {
+    RuntimeException prepareEndOfRoll(ProgressTracker tracker, NodeStep step, String summary, List<String> reasons) {
         if (this == REVERT) {
             return new NodeFailedException(List.of(step), reasons);
         }
-        context.tracker().markFailed(step.nodeId(), summary);
+        tracker.markFailed(step.nodeId(), summary);
         return RunStoppedException.blockedAt(step.nodeId(), Problem.Kind.FAILED, reasons);
     }
 }

@@ -5,7 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +17,11 @@ import java.util.Optional;
 final class LastKnownState {
     private static final String MIN_ISR_KEY = "min.insync.replicas";
 
-    private final RunContext context;
+    private final RunJournal journal;
     private Optional<ClusterState> known = Optional.empty();
 
-    LastKnownState(RunContext context) {
-        this.context = context;
+    LastKnownState(RunJournal journal) {
+        this.journal = journal;
     }
 
     /** Remembers this poll, and returns it with the last known values in place of those that it could not read. Its gaps remain. */
@@ -59,7 +59,7 @@ final class LastKnownState {
      * else 1, which still protects its last in-sync replica.
      */
     private ClusterState withMinIsrOfEveryTopic(ClusterState state) {
-        Map<String, String> baseline = context.journal().baseline();
+        Map<String, String> baseline = journal.baseline();
         Map<String, ConfigSet> configs = new HashMap<>(state.topicConfigs().orElse(Map.of()));
         for (String topic : state.topics().orElse(Map.of()).keySet()) {
             String minIsr = baseline.getOrDefault(BaselineVerifier.MIN_ISR_PREFIX + topic, "1");

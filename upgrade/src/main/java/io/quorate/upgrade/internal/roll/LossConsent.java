@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import java.util.Optional;
  * that continued the run for a further loss in its plan. One with a new reason also covers those that no plan can show, such as the losses
  * of a repair or a rollback.
  */
-public record LossConsent(RunContext context) {
+public record LossConsent(UpgradePlan plan, RunJournal journal) {
     /** Whether there is no loss, or the plan overrides the check and shows the cause of every loss. A file can be edited after the review. */
     boolean coversAsPlanned(StartVerdict verdict) {
         return plannedCauses()
@@ -51,15 +52,15 @@ public record LossConsent(RunContext context) {
 
     /** Whether the override also covers the losses that no plan can show. */
     public boolean hasNewReason() {
-        return reason().filter(reason -> !context.journal().beganWithOverride(PreflightCheck.DATA_LOSS.id(), reason))
+        return reason().filter(reason -> !journal.beganWithOverride(PreflightCheck.DATA_LOSS.id(), reason))
                 .isPresent();
     }
 
     private List<String> plannedCauses() {
-        return isGiven() ? TopicRiskFindings.lossCauses(context.plan().preflight()) : List.of();
+        return isGiven() ? TopicRiskFindings.lossCauses(plan.preflight()) : List.of();
     }
 
     private Optional<String> reason() {
-        return Optional.ofNullable(context.plan().request().overrides().get(PreflightCheck.DATA_LOSS));
+        return Optional.ofNullable(plan.request().overrides().get(PreflightCheck.DATA_LOSS));
     }
 }

@@ -6,7 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
@@ -26,12 +26,12 @@ import java.util.Set;
  * ends. Create an instance only after the old processes are gone.
  */
 final class NodeLiveness {
-    private final RunContext context;
+    private final ClusterGateway gateway;
     private final Set<Integer> provenAlive = new HashSet<>();
     private final Map<Integer, Optional<Instant>> firstObservedFetch = new HashMap<>();
 
-    NodeLiveness(RunContext context) {
-        this.context = context;
+    NodeLiveness(ClusterGateway gateway) {
+        this.gateway = gateway;
     }
 
     /** Returns why the node is not yet proven alive, or empty if it is. A proof is remembered, so the cluster is not asked again. */
@@ -53,10 +53,10 @@ final class NodeLiveness {
      * it cannot register while the old session lasts.
      */
     private Optional<Problem> whyBrokerIsNotProvenAlive(int nodeId) {
-        if (!context.gateway().observeBrokers().onlineBrokers().contains(nodeId)) {
+        if (!gateway.observeBrokers().onlineBrokers().contains(nodeId)) {
             return Optional.of(RunProblems.unmet("broker " + nodeId + " is not registered or is fenced"));
         }
-        return context.gateway().answers(nodeId) ? Optional.empty() : Optional.of(noResponseReason(nodeId));
+        return gateway.answers(nodeId) ? Optional.empty() : Optional.of(noResponseReason(nodeId));
     }
 
     /** The reason for a broker that is online but does not answer. {@link NodeReadiness} looks for this text to choose whose login to test. */
@@ -66,11 +66,10 @@ final class NodeLiveness {
     }
 
     /** Probes the brokers among these nodes, and returns a clause for each that refuses the login of the run's client. */
-    static List<Problem> describeRefusedLogins(RunContext context, List<NodeStep> steps) {
+    static List<Problem> describeRefusedLogins(ClusterGateway gateway, List<NodeStep> steps) {
         return steps.stream()
                 .filter(step -> step.role().isBroker())
-                .flatMap(step -> context
-                        .gateway()
+                .flatMap(step -> gateway
                         .loginFailure(step.nodeId(), SignsOfLife.PROBE_TIMEOUT)
                         .<Problem>map(error -> error.withMessage(
                                 "broker " + step.nodeId() + " refuses the login of this client: " + error.message()))
@@ -83,7 +82,7 @@ final class NodeLiveness {
      * times come from the clock of the quorum's leader, so they are compared only with each other.
      */
     private Optional<Problem> whyControllerIsNotProvenAlive(int nodeId) {
-        Observed<MetadataQuorum> quorum = context.gateway().observeReplicas().quorum();
+        Observed<MetadataQuorum> quorum = gateway.observeReplicas().quorum();
         RunStoppedException.throwIfDenied(quorum.gaps());
         if (quorum.value().isEmpty()) {
             return Optional.of(

@@ -218,8 +218,11 @@ final class NodeRestart {
     private boolean isStopStillSafe() {
         try {
             RunClaims.requireHeld(claim);
-            PreStopCheck.LastPoll lastPoll =
-                    new PreStopCheck(context, new RecentPolls(context)).pollBeforeStop(Set.of(nodeId));
+            PreStopCheck.LastPoll lastPoll = new PreStopCheck(
+                            context,
+                            new RecentPolls(
+                                    context.gateway(), context.settings().polling(), context.time()))
+                    .pollBeforeStop(Set.of(nodeId));
             return lastPoll.verdict().isSafe()
                     && !lastPoll.isRepair()
                     && new StorageCheck(context, nodeId)

@@ -94,7 +94,8 @@ final class PostStopCheck {
         if (stateBeforeStop.isEmpty()) {
             return Optional.empty();
         }
-        WrongProcessCheck proof = new WrongProcessCheck(context, stateBeforeStop.get(), wave);
+        WrongProcessCheck proof = new WrongProcessCheck(
+                context.gateway(), context.lifecycle(), context.signals(), stateBeforeStop.get(), wave);
         if (proof.respondsAlthoughStopped(nodeId)) {
             return Optional.of(new Loss(
                     "node " + nodeId + " of cluster " + stateBeforeStop.get().clusterId() + " still responds",

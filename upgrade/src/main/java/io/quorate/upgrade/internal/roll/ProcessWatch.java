@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.time.Time;
+import io.quorate.upgrade.internal.run.PollSettings;
 import io.quorate.upgrade.internal.run.Stopwatch;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeStep;
 import java.util.HashMap;
@@ -17,16 +19,23 @@ import java.util.Map;
  * start it again before Kafka notices, so the cluster's metadata alone could miss the crash.
  */
 final class ProcessWatch {
-    private final RunContext context;
+    private final BrokerLifecycle lifecycle;
+    private final PollSettings polling;
     private final List<NodeStep> steps;
     private final Map<Integer, NodeStatus> rejoinedStatuses;
     private final Stopwatch sinceCheck;
 
-    ProcessWatch(RunContext context, List<NodeStep> steps, Map<Integer, NodeStatus> rejoinedStatuses) {
-        this.context = context;
+    ProcessWatch(
+            BrokerLifecycle lifecycle,
+            PollSettings polling,
+            Time time,
+            List<NodeStep> steps,
+            Map<Integer, NodeStatus> rejoinedStatuses) {
+        this.lifecycle = lifecycle;
+        this.polling = polling;
         this.steps = steps;
         this.rejoinedStatuses = new HashMap<>(rejoinedStatuses);
-        this.sinceCheck = new Stopwatch(context.time());
+        this.sinceCheck = new Stopwatch(time);
     }
 
     /**
@@ -34,7 +43,7 @@ final class ProcessWatch {
      * node's host.
      */
     void requireStillRunningIfDue() {
-        if (sinceCheck.restartIfDue(context.settings().polling().longestPause().multipliedBy(2))) {
+        if (sinceCheck.restartIfDue(polling.longestPause().multipliedBy(2))) {
             requireStillRunning();
         }
     }
@@ -42,7 +51,7 @@ final class ProcessWatch {
     /** Throws if a node is stopped or runs as another process. A status that is unknown passes. */
     void requireStillRunning() {
         for (NodeStep step : steps) {
-            NodeStatus current = context.lifecycle().status(step.nodeId());
+            NodeStatus current = lifecycle.status(step.nodeId());
             // Compare with the first status that showed the node running. The one at its rejoin may have been unknown.
             NodeStatus rejoined =
                     rejoinedStatuses.merge(step.nodeId(), current, (known, later) -> known.isRunning() ? known : later);
@@ -51,7 +60,7 @@ final class ProcessWatch {
                         List.of(step),
                         List.of("Node " + step.nodeId() + " rejoined and then exited unexpectedly"
                                 + (current.isRunning() ? ", and was started again outside this run. " : ". ")
-                                + ServerLog.explainFailure(context.lifecycle(), step.nodeId())));
+                                + ServerLog.explainFailure(lifecycle, step.nodeId())));
             }
         }
     }

@@ -2,7 +2,9 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.time.Time;
+import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.internal.run.PollSettings;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,23 +17,24 @@ import java.util.List;
  * instead of waiting for as many new ones.
  */
 final class RecentPolls {
-    private final RunContext context;
+    private final ClusterGateway gateway;
+    private final PollSettings polling;
     private final Stopwatch sinceLatestPoll;
     private List<ClusterState> states = List.of();
 
-    RecentPolls(RunContext context) {
-        this.context = context;
-        this.sinceLatestPoll = new Stopwatch(context.time());
+    RecentPolls(ClusterGateway gateway, PollSettings polling, Time time) {
+        this.gateway = gateway;
+        this.polling = polling;
+        this.sinceLatestPoll = new Stopwatch(time);
     }
 
     /** Reads the cluster, and remembers the state as the latest poll. */
     ClusterState observeAndRemember() {
         List<ClusterState> consecutive = new ArrayList<>(consecutiveStates());
         states = List.of(); // if the read throws, the earlier polls no longer count
-        ClusterState state = context.gateway().observeReplicas();
+        ClusterState state = gateway.observeReplicas();
         consecutive.add(state);
-        int keptCount =
-                Math.min(consecutive.size(), context.settings().polling().agreeingPolls() - 1);
+        int keptCount = Math.min(consecutive.size(), polling.agreeingPolls() - 1);
         states = List.copyOf(consecutive.subList(consecutive.size() - keptCount, consecutive.size()));
         sinceLatestPoll.restart();
         return state;
@@ -42,10 +45,7 @@ final class RecentPolls {
      * itself. Returns none if the latest is too old, as after a pause or a soak.
      */
     List<ClusterState> consecutiveStates() {
-        return sinceLatestPoll.hasLasted(
-                        context.settings().polling().longestPause().multipliedBy(2))
-                ? List.of()
-                : states;
+        return sinceLatestPoll.hasLasted(polling.longestPause().multipliedBy(2)) ? List.of() : states;
     }
 
     void forget() {

@@ -2,11 +2,11 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.upgrade.internal.run.JournalKey;
-import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.internal.FileValues;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.List;
 import java.util.Map;
@@ -19,28 +19,28 @@ import java.util.TreeMap;
  * #saved} and {@link #unreached} entries before a stop. {@link RestoredFile} writes another kind, with the values that must survive the restore of a file.
  *
  * <p>An entry is <em>open</em> from a {@link #write} (an intent) until {@link #close} (its result), and a further write opens it again.
- * Closing only marks the entry: its values stay those of the last write. In the maps, an empty value means that the key is not set, and an
- * omitted key is unknown.
+ * Closing only marks the entry: its values stay those of the last write.
  */
 record RecordedSettings(RunJournal journal, JournalKey journalKey) {
 
     private static final String START_ID = "startId";
+    private static final String NO_PROCESS = "";
     private static final String UNREADABLE = "unreadable";
 
     /**
      * The values that the broker should start with. {@link StartCheck} compares the restarted broker with them. If it
      * accepts the start, it writes the broker's actual values where the two maps differ, and closes the entry.
      */
-    static RecordedSettings expected(RunContext context, int node) {
-        return new RecordedSettings(context.journal(), JournalKey.expectedSettings(node));
+    static RecordedSettings expected(RunJournal journal, int node) {
+        return new RecordedSettings(journal, JournalKey.expectedSettings(node));
     }
 
     /**
      * The values that the node's <em>saved file</em> is assumed to hold. That is the copy of its configuration file which the lifecycle
      * makes before the run's first change, and may restore later, but cannot read. This entry is never closed.
      */
-    static RecordedSettings saved(RunContext context, int node) {
-        return new RecordedSettings(context.journal(), JournalKey.savedSettings(node));
+    static RecordedSettings saved(RunJournal journal, int node) {
+        return new RecordedSettings(journal, JournalKey.savedSettings(node));
     }
 
     /**
@@ -48,33 +48,37 @@ record RecordedSettings(RunJournal journal, JournalKey journalKey) {
      * broker, and if that broker's file cannot be read. {@link RollbackCheck} needs them to tell a later edit from a difference that the
      * brokers always had. This entry is never closed.
      */
-    static RecordedSettings unreached(RunContext context, int node) {
-        return new RecordedSettings(context.journal(), JournalKey.unreachedSettings(node));
+    static RecordedSettings unreached(RunJournal journal, int node) {
+        return new RecordedSettings(journal, JournalKey.unreachedSettings(node));
     }
 
     /**
      * The dynamic values that the broker ignored after its start in this roll, so that it deleted records. {@link DynamicConfigsCheck} closes
      * the entry after a start that deletes none. Another roll may remove the cause, so it has its own entry.
      */
-    static RecordedSettings lostDynamicValues(RunContext context, Roll roll, int node) {
-        return new RecordedSettings(context.journal(), JournalKey.lostDynamicValues(roll.purpose(), node));
+    static RecordedSettings lostDynamicValues(RunJournal journal, Roll roll, int node) {
+        return new RecordedSettings(journal, JournalKey.lostDynamicValues(roll.purpose(), node));
     }
 
-    /** Journals the values. The start id names the process that ran when they were read, or is empty to name none. */
-    void write(String startId, Map<String, Optional<String>> settings) {
+    /** Journals the values. The start id names the process that ran when they were read, and is empty if that has none. */
+    void write(String startId, FileValues settings) {
         // NextStart serves only to split the map: into the keys that are set, and the unknown ("unreadable") ones. A
         // key that is stored in neither group is read back as not set.
-        NextStart start = PendingEdits.asNextStart(settings);
+        NextStart start = settings.asNextStart();
         Map<String, String> values = new TreeMap<>(start.settings());
         values.put(UNREADABLE, String.join(",", start.unreadable().keySet()));
         values.put(START_ID, startId);
         journal.recordIntent(journalKey, values);
     }
 
+    /** Journals values that belong to no process, so that they hold for the next start too. */
+    void writeForNoProcess(FileValues settings) {
+        write(NO_PROCESS, settings);
+    }
+
     /** Changes some values, and leaves the entry open or closed. An open entry keeps its process, and a closed one gets this one. */
     void amend(String startId, ConfigChange change) {
-        Map<String, Optional<String>> values = read();
-        PendingEdits.writeInto(change, values);
+        FileValues values = read().with(change);
         if (isOpen()) {
             write(journal.intent(journalKey).orElseThrow().getOrDefault(START_ID, ""), values);
         } else {
@@ -83,28 +87,32 @@ record RecordedSettings(RunJournal journal, JournalKey journalKey) {
         }
     }
 
-    /** The latest values that this run has written, in a new map. The map is empty if there are none. */
-    Map<String, Optional<String>> read() {
+    /** The latest values that this run has written. Nothing is known if there are none. */
+    FileValues read() {
         return parse(journal.intent(journalKey));
     }
 
     /** Like {@link #read}, for the latest values that a run before this one has written. */
-    Map<String, Optional<String>> readOfEarlierRun() {
+    FileValues readOfEarlierRun() {
         return parse(journal.intentOfEarlierRun(journalKey));
     }
 
-    private static Map<String, Optional<String>> parse(Optional<Map<String, String>> intent) {
+    private static FileValues parse(Optional<Map<String, String>> intent) {
         Map<String, Optional<String>> values = new TreeMap<>();
         intent.ifPresent(recorded -> {
             PendingEdits.COMPARED_KEYS.forEach(key -> values.put(key, Optional.ofNullable(recorded.get(key))));
             List.of(recorded.getOrDefault(UNREADABLE, "").split(",", -1)).forEach(values::remove);
         });
-        return values;
+        return FileValues.of(values);
     }
 
     /** Whether this run's latest {@link #write} named the process with this start id. */
     boolean wasWrittenForProcess(String startId) {
         return startId.equals(journal.intent(journalKey).orElse(Map.of()).get(START_ID));
+    }
+
+    boolean wasWrittenForNoProcess() {
+        return wasWrittenForProcess(NO_PROCESS);
     }
 
     /** Whether a plan with corrected settings has taken the run over since the latest {@link #write}. */

@@ -5,6 +5,7 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.internal.FileValues;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +24,7 @@ final class RejoiningBrokers {
     private final RunContext context;
     private final Roll roll;
     private final Map<Integer, NodeStatus> latestStatuses;
-    private final Map<BrokerProcess, Map<String, Optional<String>>> loadedValues = new HashMap<>();
+    private final Map<BrokerProcess, FileValues> loadedValues = new HashMap<>();
     private final Set<BrokerProcess> readTwice = new HashSet<>();
 
     /** {@code latestStatuses} is the live map in which {@link NodeReadiness} keeps what the lifecycle has reported. */
@@ -39,7 +40,7 @@ final class RejoiningBrokers {
                 steps,
                 step -> processOf(step).filter(this::isDueForRead).ifPresent(process -> {
                     StartCheck check = new StartCheck(context, roll, step.nodeId());
-                    Map<String, Optional<String>> loaded = check.readLoadedValues();
+                    FileValues loaded = check.readLoadedValues();
                     if (loadedValues.put(process, loaded) != null) {
                         readTwice.add(process);
                     }
@@ -49,9 +50,9 @@ final class RejoiningBrokers {
 
     /** A broker that reported nothing may have been silent for a moment, so it is asked once more when it answers. */
     private boolean isDueForRead(BrokerProcess process) {
-        Map<String, Optional<String>> loaded = loadedValues.get(process);
+        FileValues loaded = loadedValues.get(process);
         return loaded == null
-                || (loaded.isEmpty()
+                || (loaded.isNothingKnown()
                         && !readTwice.contains(process)
                         && context.plan().brokerIds().contains(process.node())
                         && context.gateway().answers(process.node(), SignsOfLife.PROBE_TIMEOUT));
@@ -63,7 +64,7 @@ final class RejoiningBrokers {
             StartCheck check = new StartCheck(context, roll, step.nodeId());
             check.afterStart(processOf(step)
                     .map(loadedValues::get)
-                    .filter(loaded -> !loaded.isEmpty())
+                    .filter(loaded -> !loaded.isNothingKnown())
                     .orElseGet(check::readLoadedValues));
             new DynamicConfigsCheck(context, roll).afterStart(step);
         });

@@ -6,10 +6,10 @@ import io.quorate.internal.config.NodeListeners;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FileValues;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -25,9 +25,9 @@ import java.util.regex.Pattern;
  * @param context the run
  * @param roll the roll that restarts the broker
  * @param leader the broker that the followers fetch from
- * @param fileSettings the relevant settings in that broker's file; empty if they cannot be read, and then nothing counts as secured
+ * @param fileSettings the relevant settings in that broker's file. If they are unknown, nothing counts as secured
  */
-record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String, Optional<String>> fileSettings) {
+record ReplicationSecurity(RunContext context, Roll roll, int leader, FileValues fileSettings) {
 
     private static final String INTER_BROKER_LISTENER = "inter.broker.listener.name";
     private static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
@@ -64,7 +64,7 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
 
     private Optional<String> normalizedValue(String key) {
         return fileSettings
-                .getOrDefault(key, Optional.empty())
+                .valueIfSet(key)
                 .map(text -> text.replace(" ", "").toUpperCase(Locale.ROOT))
                 .filter(text -> !text.isEmpty());
     }

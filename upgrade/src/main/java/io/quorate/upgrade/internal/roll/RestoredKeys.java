@@ -12,6 +12,7 @@ import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FileValues;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.List;
 import java.util.Map;
@@ -68,26 +69,28 @@ public record RestoredKeys(RunContext context, int node, ConfigChange previousVa
      * does a pod template, whose unreadable values are references or are shared.
      */
     private ConfigChange unreadableRetention(Set<String> keys, ConfigChange keptValues) {
-        Map<String, Optional<String>> values = retentionBeforeRestore(keys, Changes.keys(keptValues));
-        if (values.isEmpty() || mayBeResolved || context.lifecycle().swapOrder() == SwapOrder.INSTALL_STOP_START) {
+        FileValues values = retentionBeforeRestore(keys, Changes.keys(keptValues));
+        if (values.isNothingKnown()
+                || mayBeResolved
+                || context.lifecycle().swapOrder() == SwapOrder.INSTALL_STOP_START) {
             return ConfigChange.NONE;
         }
-        context.readNextStart(node)
-                .ifPresent(file -> values.keySet().retainAll(file.unreadable().keySet()));
-        if (values.isEmpty()) {
+        Optional<NextStart> file = context.readNextStart(node);
+        if (file.isPresent()) {
+            values = values.only(key -> file.get().unreadable().containsKey(key));
+        }
+        if (values.isNothingKnown()) {
             return ConfigChange.NONE;
         }
-        context.lifecycle()
-                .references(node, Set.copyOf(values.keySet()))
+        Map<String, String> references = context.lifecycle()
+                .references(node, Set.copyOf(values.knownKeys()))
                 .value()
-                .ifPresent(references -> values.keySet().removeAll(references.keySet()));
+                .orElse(Map.of());
         // The host would refuse to write a key that the start command overrides, and the node would stay down.
         HostLimits limits = context.lifecycle().hostLimits(node).orElse(HostLimits.NONE);
-        values.keySet().removeIf(key -> limits.settingObstacle(key).isPresent());
-        Map<String, String> set = new TreeMap<>();
-        Set<String> unset = new TreeSet<>();
-        values.forEach((key, value) -> value.ifPresentOrElse(text -> set.put(key, text), () -> unset.add(key)));
-        ConfigChange change = Changes.unchecked(set, unset);
+        ConfigChange change = values.without(references.keySet())
+                .only(key -> limits.settingObstacle(key).isEmpty())
+                .asChange();
         if (!change.isEmpty()) {
             context.tracker()
                     .warn("The file of node " + node + " could not be read, so it got the retention that it ran with: "
@@ -97,13 +100,13 @@ public record RestoredKeys(RunContext context, int node, ConfigChange previousVa
     }
 
     /** Returns the known values of the restored retention keys and, where one is not set, of the weaker synonyms that then take effect. */
-    private Map<String, Optional<String>> retentionBeforeRestore(Set<String> keys, Set<String> keptKeys) {
-        Map<String, Optional<String>> known =
-                RecordedSettings.expected(context, node).read();
-        known.keySet().removeAll(keys);
-        PendingEdits.writeInto(previousValues, known);
-        known.keySet().removeAll(keptKeys);
-        Map<String, Optional<String>> values = new TreeMap<>();
+    private FileValues retentionBeforeRestore(Set<String> keys, Set<String> keptKeys) {
+        FileValues known = RecordedSettings.expected(context.journal(), node)
+                .read()
+                .without(keys)
+                .with(previousValues)
+                .without(keptKeys);
+        Set<String> effectiveKeys = new TreeSet<>();
         for (String key : keys) {
             if (InheritedConfigs.topicKeyOf(key)
                     .filter(RETENTION_LIMITS::contains)
@@ -112,35 +115,31 @@ public record RestoredKeys(RunContext context, int node, ConfigChange previousVa
             }
             List<String> synonyms = InheritedConfigs.synonyms(key);
             for (String synonym : synonyms.subList(synonyms.indexOf(key), synonyms.size())) {
-                if (!known.containsKey(synonym)) {
+                if (!known.isKnown(synonym)) {
                     break;
                 }
-                Optional<String> value = known.getOrDefault(synonym, Optional.empty());
-                values.put(synonym, value);
-                if (value.isPresent()) {
+                effectiveKeys.add(synonym);
+                if (known.valueIfSet(synonym).isPresent()) {
                     break;
                 }
             }
         }
-        return values;
+        return known.only(effectiveKeys::contains);
     }
 
     /** Returns the previous value of each key for which the file has neither that nor the tolerated one. A reference stays. */
     private ConfigChange undoOfPendingEdits(Set<String> keys, ConfigChange tolerated) {
-        Map<String, Optional<String>> previous = new TreeMap<>();
-        PendingEdits.writeInto(previousValues, previous);
+        FileValues allPrevious = FileValues.writtenBy(previousValues);
         // A key that was not set may be that of a secret, which must not be read.
-        previous.entrySet()
-                .removeIf(entry -> !keys.contains(entry.getKey())
-                        || (entry.getValue().isEmpty() && !PendingEdits.COMPARED_KEYS.contains(entry.getKey())));
-        NextStart file = previous.isEmpty()
+        FileValues previous = allPrevious.only(key -> keys.contains(key)
+                && (allPrevious.valueIfSet(key).isPresent() || PendingEdits.COMPARED_KEYS.contains(key)));
+        NextStart file = previous.isNothingKnown()
                 ? null
-                : context.readNextStart(node, Set.copyOf(previous.keySet())).orElse(null);
+                : context.readNextStart(node, Set.copyOf(previous.knownKeys())).orElse(null);
         if (file == null) {
             return ConfigChange.NONE;
         }
-        Map<String, Optional<String>> alternatives = new TreeMap<>(previous);
-        PendingEdits.writeInto(tolerated, alternatives);
+        FileValues alternatives = previous.with(tolerated);
         Set<String> edited = Changes.keys(PendingEdits.between(previous, file, ConfigChange.NONE));
         edited.retainAll(Changes.keys(PendingEdits.between(alternatives, file, ConfigChange.NONE)));
         edited.removeIf(key -> BrokerKeys.hasVariable(file.settings().getOrDefault(key, "")));

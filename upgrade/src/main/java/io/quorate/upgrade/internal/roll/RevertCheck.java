@@ -86,8 +86,9 @@ final class RevertCheck {
         this.revertedNodes = revertedNodes;
         this.alreadyDown = NodeSteps.ids(othersOfWave);
         this.criteria = new ReadinessCriteria(context.plan().era(), outOfSyncBefore);
-        this.preStopCheck = new PreStopCheck(context, new RecentPolls(context));
-        this.lastKnownState = new LastKnownState(context);
+        this.preStopCheck = new PreStopCheck(
+                context, new RecentPolls(context.gateway(), context.settings().polling(), context.time()));
+        this.lastKnownState = new LastKnownState(context.journal());
         this.waited = new Stopwatch(context.time());
         this.agreeingPolls = new AgreeingPolls(context.settings().polling());
     }

@@ -17,6 +17,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SettingDifference;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FileValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -244,15 +245,13 @@ record SavedAccessSettings(RunContext context, int node) {
         // A variable in a listener is common, and is not worth a request before each restart.
         if (!values.keySet().containsAll(AuthorizerSettings.KEYS)
                 && context.plan().brokerIds().contains(node)) {
-            Map<String, Optional<String>> loaded =
-                    NextStartCheck.readLoadedSettings(context, node, AccessKeys.JOURNALED);
-            if (!loaded.isEmpty()) {
+            FileValues loaded = NextStartCheck.readLoadedSettings(context, node, AccessKeys.JOURNALED);
+            if (!loaded.isNothingKnown()) {
                 // A pod's advertised address can change at each start without any edit.
-                loaded.getOrDefault(NodeListeners.ADVERTISED, Optional.empty())
+                loaded.valueIfSet(NodeListeners.ADVERTISED)
                         .ifPresent(address -> values.putIfAbsent(NodeListeners.ADVERTISED, Secrets.HIDDEN));
-                AccessKeys.JOURNALED.forEach(key -> values.putIfAbsent(
-                        key,
-                        loaded.getOrDefault(key, Optional.of(Secrets.HIDDEN)).orElse("")));
+                AccessKeys.JOURNALED.forEach(
+                        key -> values.putIfAbsent(key, loaded.valueOrHidden(key).orElse("")));
             }
         }
         return values;

@@ -3,7 +3,7 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.MinIsrReplay;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.ProgressTracker;
 import io.quorate.upgrade.internal.run.RunEffects;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -71,14 +71,14 @@ public final class ServerLog {
     }
 
     /** Warns of two things about a node that has rejoined: a logged version or schema error, and the node script's findings on its host. */
-    static void warnOfErrors(RunContext context, int nodeId) {
-        List<String> errors = context.lifecycle().loggedErrors(nodeId).orElse(List.of());
+    static void warnOfErrors(BrokerLifecycle lifecycle, ProgressTracker tracker, int nodeId) {
+        List<String> errors = lifecycle.loggedErrors(nodeId).orElse(List.of());
         errors.stream()
                 .filter(line -> line.contains("Invalid version") || line.contains("SchemaException"))
                 .findFirst()
-                .ifPresent(line -> context.tracker().warn("Node " + nodeId + " logged: " + line));
+                .ifPresent(line -> tracker.warn("Node " + nodeId + " logged: " + line));
         linesWithPrefixRemoved(FINDING_PREFIX, errors)
-                .forEach(line -> context.tracker().warn("On the host of node " + nodeId + ", " + line + "."));
+                .forEach(line -> tracker.warn("On the host of node " + nodeId + ", " + line + "."));
     }
 
     private static List<String> linesWithPrefixRemoved(String prefix, List<String> lines) {

@@ -56,30 +56,29 @@ public final class Soak {
     private final Optional<Map<TopicPartition, Long>> watermarksBeforeStop;
 
     /**
-     * Create it before the stop, because what is written while the node is down shows which partitions are in use. Without a
-     * {@code fixedLength}, it reads the high watermarks, and the soak lasts until records have passed through the node.
+     * Create it before the stop, because what is written while the node is down shows which partitions are in use. Unless the
+     * length is fixed, it reads the high watermarks.
      */
-    Soak(
-            RunContext context,
-            Set<Integer> nodes,
-            Optional<Duration> fixedLength,
-            Optional<ClusterState> stateBeforeStop) {
+    Soak(RunContext context, Set<Integer> nodes, SoakLength length, Optional<ClusterState> stateBeforeStop) {
         this.context = context;
         this.nodes = nodes;
-        this.maxLength = fixedLength.orElse(DEFAULT_LENGTH);
-        this.isResumedWithoutWatermarks = fixedLength.isEmpty() && stateBeforeStop.isEmpty();
-        this.watermarksBeforeStop = fixedLength.isPresent()
-                ? Optional.empty()
-                : stateBeforeStop.flatMap(known -> readHighWatermarks(partitionsToWatch(nodes, known)));
+        this.maxLength = length instanceof SoakLength.Fixed(Duration duration) ? duration : DEFAULT_LENGTH;
+        boolean awaitsRecords = length instanceof SoakLength.UntilRecordsPass;
+        this.isResumedWithoutWatermarks = awaitsRecords && stateBeforeStop.isEmpty();
+        this.watermarksBeforeStop = stateBeforeStop
+                .filter(_ -> awaitsRecords)
+                .flatMap(known -> readHighWatermarks(partitionsToWatch(nodes, known)));
     }
 
-    /** The length of the soak if the user has set none. Empty means until records have passed through the node. */
-    static Optional<Duration> fixedLengthByRisk(Roll roll, List<NodeStep> steps) {
+    /** The length of the soak if the user has set none. */
+    static SoakLength lengthByRisk(Roll roll, List<NodeStep> steps) {
         return switch (roll.purpose()) {
-            case RESTART -> Optional.of(Duration.ZERO);
+            case RESTART -> SoakLength.NONE;
             case BINARIES, BACK ->
-                roll.version().isEmpty() || isPatchUpgrade(roll, steps) ? Optional.of(Duration.ZERO) : Optional.empty();
-            default -> Optional.of(DEFAULT_LENGTH);
+                roll.version().isEmpty() || isPatchUpgrade(roll, steps)
+                        ? SoakLength.NONE
+                        : new SoakLength.UntilRecordsPass();
+            default -> new SoakLength.Fixed(DEFAULT_LENGTH);
         };
     }
 

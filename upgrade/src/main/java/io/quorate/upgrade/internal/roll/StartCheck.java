@@ -15,11 +15,13 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FileValues;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 
@@ -37,7 +39,7 @@ import org.apache.kafka.common.KafkaException;
 public record StartCheck(RunContext context, Roll roll, int node) {
 
     /** The values of a start, and the keys in which they differ from a reference without having been judged before. */
-    private record Difference(Map<String, Optional<String>> values, StartReference reference, ConfigChange edit) {
+    private record Difference(FileValues values, StartReference reference, ConfigChange edit) {
         String describe() {
             return "settings that " + reference.describeDifference() + " (" + edit.describe() + ")";
         }
@@ -83,8 +85,8 @@ public record StartCheck(RunContext context, Roll roll, int node) {
     }
 
     private List<String> findObstaclesInFile() {
-        Map<String, Optional<String>> fileValues =
-                context.readNextStart(node).map(PendingEdits::validValues).orElse(Map.of());
+        FileValues fileValues =
+                context.readNextStart(node).map(FileValues::validIn).orElse(FileValues.UNKNOWN);
         List<Difference> differences = findDifferences(fileValues);
         DynamicConfigsCheck dynamicConfigs = new DynamicConfigsCheck(context, roll);
         Map<String, String> lostValues = dynamicConfigs.findValuesLostAgain(node, fileValues);
@@ -137,19 +139,19 @@ public record StartCheck(RunContext context, Roll roll, int node) {
                 loss.verdict()
                         .describeLosses("Correct its configuration, or set the longer value on these topics. Then"
                                 + " repeat the call, which starts it." + adviceOnRequest),
-                new LossConsent(context).adviceOnAcceptingLoss());
+                new LossConsent(context.plan(), context.journal()).adviceOnAcceptingLoss());
     }
 
-    /** Reads what the running broker has started with, and judges it as in {@link #afterStart(Map)}. */
+    /** Reads what the running broker has started with, and judges it as in {@link #afterStart(FileValues)}. */
     void afterStart() {
         afterStart(readLoadedValues());
     }
 
     /** The static values that the running broker reports; none for a dedicated controller, or if it refuses this client. */
-    Map<String, Optional<String>> readLoadedValues() {
+    FileValues readLoadedValues() {
         return context.plan().brokerIds().contains(node)
                 ? NextStartCheck.readLoadedSettings(context, node, PendingEdits.COMPARED_KEYS)
-                : Map.of();
+                : FileValues.UNKNOWN;
     }
 
     /**
@@ -157,8 +159,8 @@ public record StartCheck(RunContext context, Roll roll, int node) {
      * journals the start as accepted. It runs before the broker gets its leaderships back, because followers delete what their leader has
      * deleted.
      */
-    void afterStart(Map<String, Optional<String>> loaded) {
-        if (loaded.isEmpty()) {
+    void afterStart(FileValues loaded) {
+        if (loaded.isNothingKnown()) {
             if (context.plan().brokerIds().contains(node)) {
                 context.tracker()
                         .report("Not verified which settings broker " + node
@@ -176,22 +178,22 @@ public record StartCheck(RunContext context, Roll roll, int node) {
             }
         }
         // Leave the actual values in the entry, for later starts and later runs.
-        RecordedSettings recorded = RecordedSettings.expected(context, node);
+        RecordedSettings recorded = RecordedSettings.expected(context.journal(), node);
         if (!loaded.equals(recorded.read())) {
-            recorded.write("", loaded);
+            recorded.writeForNoProcess(loaded);
         }
         if (!recorded.isClosed()) {
             recorded.close();
         }
     }
 
-    /** The first half of {@link #afterStart(Map)}, for a broker that has not rejoined yet. Accepts no start. */
-    void whileRejoining(Map<String, Optional<String>> loaded) {
+    /** The first half of {@link #afterStart(FileValues)}, for a broker that has not rejoined yet. Accepts no start. */
+    void whileRejoining(FileValues loaded) {
         stopIfRecordsAreDeleted(loaded);
     }
 
     /** Returns the differences, if each is harmless or has consent. */
-    private List<Difference> stopIfRecordsAreDeleted(Map<String, Optional<String>> loaded) {
+    private List<Difference> stopIfRecordsAreDeleted(FileValues loaded) {
         List<Difference> differences = findDifferences(loaded);
         if (differences.isEmpty()) {
             return differences;
@@ -204,14 +206,13 @@ public record StartCheck(RunContext context, Roll roll, int node) {
         }
         Difference difference = loss.get().difference();
         // Leave the entry open and tied to no process, so that the next start is compared with the same values.
-        RecordedSettings.expected(context, node)
-                .write("", difference.reference().values());
+        RecordedSettings.expected(context.journal(), node)
+                .writeForNoProcess(difference.reference().values());
         // The saved file may hold the edit too. Record that, or restoring it would overwrite the operator's correction.
-        Map<String, Optional<String>> saved =
-                RecordedSettings.saved(context, node).read();
+        RecordedSettings saved = RecordedSettings.saved(context.journal(), node);
         // It was saved before a forward change.
-        PendingEdits.writeInto(NodeUpdate.isForward(roll) ? withoutOwnChange(difference) : difference.edit(), saved);
-        RecordedSettings.saved(context, node).write("", saved);
+        saved.writeForNoProcess(
+                saved.read().with(NodeUpdate.isForward(roll) ? withoutOwnChange(difference) : difference.edit()));
         throw new UrgentStop(context, roll, node)
                 .stopAndExplain(
                         "Broker " + node + " started with " + difference.describe() + ".",
@@ -219,16 +220,16 @@ public record StartCheck(RunContext context, Roll roll, int node) {
                         "correct its configuration");
     }
 
-    private List<Difference> findDifferences(Map<String, Optional<String>> values) {
-        if (values.isEmpty()) {
+    private List<Difference> findDifferences(FileValues values) {
+        if (values.isNothingKnown()) {
             return List.of();
         }
         ConfigChange judgedChange = findJudgedChange(values);
-        return StartReference.findAll(context, node).stream()
+        return StartReference.findAll(context.gateway(), context.journal(), node).stream()
                 .map(reference -> new Difference(
                         values,
                         reference,
-                        PendingEdits.between(reference.values(), PendingEdits.asNextStart(values), judgedChange)))
+                        PendingEdits.between(reference.values(), values.asNextStart(), judgedChange)))
                 .filter(difference -> !difference.edit().isEmpty())
                 .toList();
     }
@@ -238,23 +239,21 @@ public record StartCheck(RunContext context, Roll roll, int node) {
      * broker ran with a moment ago. A forward change and a rollback have been judged only if the run stopped the broker with its
      * present plan, because Kafka does not show a plan the configs of one that is down.
      */
-    private ConfigChange findJudgedChange(Map<String, Optional<String>> values) {
-        RecordedSettings expected = RecordedSettings.expected(context, node);
+    private ConfigChange findJudgedChange(FileValues values) {
+        RecordedSettings expected = RecordedSettings.expected(context.journal(), node);
         if ((context.isRollingBack() || NodeUpdate.isForward(roll))
                 && (!expected.isOpen() || expected.precedesCorrectedPlan() || hasRejectedStart())) {
             return ConfigChange.NONE;
         }
-        Map<String, Optional<String>> intended = new TreeMap<>();
-        PendingEdits.writeInto(ownChange(), intended);
-        intended.keySet()
-                .removeAll(Changes.keys(
-                        PendingEdits.between(intended, PendingEdits.asNextStart(values), ConfigChange.NONE)));
-        return Changes.unchecked(Map.of(), intended.keySet());
+        FileValues intended = FileValues.writtenBy(ownChange());
+        Set<String> differingKeys =
+                Changes.keys(PendingEdits.between(intended, values.asNextStart(), ConfigChange.NONE));
+        return Changes.unchecked(Map.of(), intended.without(differingKeys).knownKeys());
     }
 
     private ConfigChange withoutOwnChange(Difference difference) {
         return PendingEdits.between(
-                difference.reference().values(), PendingEdits.asNextStart(difference.values()), ownChange());
+                difference.reference().values(), difference.values().asNextStart(), ownChange());
     }
 
     private ConfigChange ownChange() {
@@ -273,20 +272,18 @@ public record StartCheck(RunContext context, Roll roll, int node) {
                                 new StartVerdict.Start(
                                         node,
                                         settingsWithoutEdit(difference, settings),
-                                        PendingEdits.asNextStart(difference.values())))))
-                .filter(loss -> !new LossConsent(context).covers(loss.verdict()))
+                                        difference.values().asNextStart()))))
+                .filter(loss -> !new LossConsent(context.plan(), context.journal()).covers(loss.verdict()))
                 .findFirst();
     }
 
     /** The edited keys, and those that the start does not show, get the values of the reference. */
     private static BrokerSettings settingsWithoutEdit(Difference difference, BrokerSettings settings) {
-        Map<String, Optional<String>> values = new TreeMap<>(difference.values());
-        values.keySet().removeAll(Changes.keys(difference.edit()));
-        difference.reference().values().forEach(values::putIfAbsent);
-        return withStaticValues(settings, values);
+        FileValues unedited = difference.values().without(Changes.keys(difference.edit()));
+        return withStaticValues(settings, difference.reference().values().with(unedited));
     }
 
-    private static BrokerSettings withStaticValues(BrokerSettings settings, Map<String, Optional<String>> values) {
+    private static BrokerSettings withStaticValues(BrokerSettings settings, FileValues values) {
         Map<String, Optional<ConfigValue>> staticValues = new TreeMap<>();
         values.forEach((key, value) ->
                 staticValues.put(key, value.map(text -> new ConfigValue(text, Source.STATIC_BROKER))));

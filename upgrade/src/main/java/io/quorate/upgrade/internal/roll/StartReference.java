@@ -8,14 +8,14 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.Tiering;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.RequiredReads;
-import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.plan.internal.PendingEdits;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.plan.internal.FileValues;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,34 +27,32 @@ import java.util.TreeSet;
  * @param values the static values, as in {@link RecordedSettings}
  * @param otherBrokers the brokers that run with these values; empty if they are the broker's own
  */
-record StartReference(Map<String, Optional<String>> values, Set<Integer> otherBrokers) {
+record StartReference(FileValues values, Set<Integer> otherBrokers) {
 
     /**
      * Returns the broker's own values if they are known, and otherwise one reference for each group of online brokers that agree. Sends no
      * request if this run has recorded the broker's values.
      */
-    static List<StartReference> findAll(RunContext context, int broker) {
-        RecordedSettings recorded = RecordedSettings.expected(context, broker);
-        if (!recorded.read().isEmpty()) {
+    static List<StartReference> findAll(ClusterGateway gateway, RunJournal journal, int broker) {
+        RecordedSettings recorded = RecordedSettings.expected(journal, broker);
+        if (!recorded.read().isNothingKnown()) {
             return List.of(new StartReference(recorded.read(), Set.of()));
         }
-        Map<Integer, Map<String, Optional<String>>> others = new TreeMap<>();
-        RequiredReads.tryOnce(context.gateway()::brokerSettings)
+        Map<Integer, FileValues> others = new TreeMap<>();
+        RequiredReads.tryOnce(gateway::brokerSettings)
                 .orElse(Map.of())
-                .forEach((other, settings) ->
-                        others.put(other, PendingEdits.loadedValues(settings, PendingEdits.COMPARED_KEYS)));
+                .forEach((other, settings) -> others.put(other, FileValues.loadedBy(settings)));
         others.remove(broker);
-        if (!recorded.readOfEarlierRun().isEmpty() && areUnchangedSinceEarlierRun(context, others)) {
+        if (!recorded.readOfEarlierRun().isNothingKnown() && areUnchangedSinceEarlierRun(journal, others)) {
             return List.of(new StartReference(recorded.readOfEarlierRun(), Set.of()));
         }
         // Other keys, such as the log dirs, may differ between brokers.
         Set<String> sharedKeys = new TreeSet<>(InheritedConfigs.brokerKeys());
         sharedKeys.add(Tiering.BROKER_ENABLE_KEY);
-        Map<Map<String, Optional<String>>, Set<Integer>> groups = new LinkedHashMap<>();
-        others.forEach((other, values) -> {
-            values.keySet().retainAll(sharedKeys);
-            groups.computeIfAbsent(values, _ -> new TreeSet<>()).add(other);
-        });
+        Map<FileValues, Set<Integer>> groups = new LinkedHashMap<>();
+        others.forEach(
+                (other, values) -> groups.computeIfAbsent(values.only(sharedKeys::contains), _ -> new TreeSet<>())
+                        .add(other));
         return groups.entrySet().stream()
                 .map(group -> new StartReference(group.getKey(), group.getValue()))
                 .toList();
@@ -64,12 +62,11 @@ record StartReference(Map<String, Optional<String>> values, Set<Integer> otherBr
      * If another broker was reconfigured since, this one probably was too, and what an earlier run recorded of it is out of date. A broker
      * of which no earlier run has a record says nothing about that.
      */
-    private static boolean areUnchangedSinceEarlierRun(
-            RunContext context, Map<Integer, Map<String, Optional<String>>> loadedByBroker) {
+    private static boolean areUnchangedSinceEarlierRun(RunJournal journal, Map<Integer, FileValues> loadedByBroker) {
         return loadedByBroker.entrySet().stream().allMatch(loaded -> {
-            Map<String, Optional<String>> earlier =
-                    RecordedSettings.expected(context, loaded.getKey()).readOfEarlierRun();
-            return earlier.isEmpty() || earlier.equals(loaded.getValue());
+            FileValues earlier =
+                    RecordedSettings.expected(journal, loaded.getKey()).readOfEarlierRun();
+            return earlier.isNothingKnown() || earlier.equals(loaded.getValue());
         });
     }
 

@@ -3,8 +3,10 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.time.Time;
+import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.Stopwatch;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.NodeStep;
 import java.time.Duration;
 import java.util.Collections;
@@ -36,13 +38,17 @@ final class StartupProgress {
     /** A node may exit once, as in {@link NodeReadiness}. Further processes are suspected of a crash loop. */
     private static final int TRUSTED_PROCESSES = 2;
 
-    private final RunContext context;
+    private final ClusterGateway gateway;
+    private final BrokerLifecycle lifecycle;
+    private final Time time;
     private final Map<String, Long> lowestByMeasure = new HashMap<>();
     private final Map<Integer, String> lastLoadingLineByNode = new HashMap<>();
     private final Map<Integer, ProcessHistory> processesByNode = new HashMap<>();
 
-    StartupProgress(RunContext context) {
-        this.context = context;
+    StartupProgress(ClusterGateway gateway, BrokerLifecycle lifecycle, Time time) {
+        this.gateway = gateway;
+        this.lifecycle = lifecycle;
+        this.time = time;
     }
 
     /**
@@ -64,19 +70,19 @@ final class StartupProgress {
     /** Whether the broker is recovering its logs, and is not in a crash loop, in which each new process begins to recover them again. */
     private boolean pollLogRecovery(int nodeId) {
         ProcessHistory processes = processesByNode.computeIfAbsent(nodeId, _ -> new ProcessHistory());
-        context.lifecycle().status(nodeId).startId().ifPresent(processes::recordSighting);
+        lifecycle.status(nodeId).startId().ifPresent(processes::recordSighting);
         return showsLogRecovery(nodeId) && !processes.isCrashLoop();
     }
 
     /** Looks for any of three signs: the {@code BrokerState}, a metric of logs left to recover, or a new line about loading in the server log. */
     private boolean showsLogRecovery(int nodeId) {
-        Optional<Double> brokerState = context.lifecycle()
+        Optional<Double> brokerState = lifecycle
                 .metric(nodeId, "kafka.server:type=KafkaServer,name=BrokerState", "Value")
                 .value();
         if (brokerState.equals(Optional.of(BROKER_STATE_RECOVERY))) {
             return true;
         }
-        Optional<String> loadingLine = context.lifecycle().serverLog(nodeId).orElse(List.of()).stream()
+        Optional<String> loadingLine = lifecycle.serverLog(nodeId).orElse(List.of()).stream()
                 .filter(text -> LOG_LOADING_LINE.matcher(text).find())
                 .reduce((earlier, later) -> later);
         Optional<String> previousLine = loadingLine.map(text -> lastLoadingLineByNode.put(nodeId, text));
@@ -84,7 +90,7 @@ final class StartupProgress {
     }
 
     private boolean hasLogsToRecover(int nodeId) {
-        return context.lifecycle().metrics(nodeId, REMAINING_LOGS_MBEANS, "Value").orElse(Map.of()).values().stream()
+        return lifecycle.metrics(nodeId, REMAINING_LOGS_MBEANS, "Value").orElse(Map.of()).values().stream()
                 .anyMatch(logs -> logs > 0);
     }
 
@@ -101,7 +107,7 @@ final class StartupProgress {
             }
         }
         boolean fewerPartitions = recordAndCheckNewLow("partitions of " + nodeId, outOfSync);
-        OptionalLong bytes = context.gateway().bytesBehind(nodeId, state);
+        OptionalLong bytes = gateway.bytesBehind(nodeId, state);
         boolean fewerBytes = bytes.isPresent() && recordAndCheckNewLow("bytes of " + nodeId, bytes.getAsLong());
         return fewerPartitions || fewerBytes;
     }
@@ -115,7 +121,7 @@ final class StartupProgress {
 
     /** The processes of one broker that this wait has seen. A poll that finds no process, or cannot tell, changes nothing. */
     private final class ProcessHistory {
-        private final Stopwatch sinceFirstSighting = new Stopwatch(context.time());
+        private final Stopwatch sinceFirstSighting = new Stopwatch(time);
         private String startId = "";
         private int processCount;
         private Duration lifetime = Duration.ZERO;

@@ -56,7 +56,7 @@ record UnreplicatedRecords(RunContext context, int leader) {
     /** Returns why the broker must keep running, with the remedy. Empty if no log is seen to have grown, or the loss has consent. */
     Optional<String> obstacleToStop(ClusterState state) {
         Map<String, String> firstSizes = journaledSizes();
-        LossConsent consent = new LossConsent(context);
+        LossConsent consent = new LossConsent(context.plan(), context.journal());
         if (firstSizes.isEmpty() || consent.hasNewReason()) {
             return Optional.empty();
         }

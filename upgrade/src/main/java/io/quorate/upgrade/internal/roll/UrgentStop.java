@@ -51,7 +51,7 @@ record UrgentStop(RunContext context, Roll roll, int node) {
                                         : "Stop this broker at once: the other replicas delete these records too when it"
                                                 + " becomes their leader, which Kafka arranges within minutes. "
                                                 + remedy),
-                        new LossConsent(context).adviceOnAcceptingLoss()));
+                        new LossConsent(context.plan(), context.journal()).adviceOnAcceptingLoss()));
     }
 
     private void stopOrBlock() {
@@ -76,7 +76,8 @@ record UrgentStop(RunContext context, Roll roll, int node) {
         if (storageObstacle.isPresent() || alreadyDown.contains(node)) {
             return storageObstacle;
         }
-        PreStopCheck gate = new PreStopCheck(context, new RecentPolls(context));
+        PreStopCheck gate = new PreStopCheck(
+                context, new RecentPolls(context.gateway(), context.settings().polling(), context.time()));
         AgreeingPolls polls = new AgreeingPolls(context.settings().polling());
         return context.signals()
                 .poller((count, elapsed) -> context.settings().polling().shortestPause())

@@ -3,9 +3,11 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
-import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunSignals;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -22,7 +24,8 @@ import java.util.Set;
  * @param before the cluster at the last poll before the stop
  * @param wave the nodes that are stopped together
  */
-record WrongProcessCheck(RunContext context, ClusterState before, Set<Integer> wave) {
+record WrongProcessCheck(
+        ClusterGateway gateway, BrokerLifecycle lifecycle, RunSignals signals, ClusterState before, Set<Integer> wave) {
     /**
      * A running broker responds in milliseconds. After a correct stop the probe waits for this whole timeout, which delays the broker's
      * update and start by as much. So the probe is skipped where possible.
@@ -39,24 +42,23 @@ record WrongProcessCheck(RunContext context, ClusterState before, Set<Integer> w
     boolean respondsAlthoughStopped(int nodeId) {
         boolean responds =
                 before.onlineBrokers().contains(nodeId) ? brokerResponds(nodeId) : controllerKeepsFetching(nodeId);
-        return responds && context.lifecycle().status(nodeId).isStopped();
+        return responds && lifecycle.status(nodeId).isStopped();
     }
 
     private boolean brokerResponds(int nodeId) {
         if (wave.containsAll(before.onlineBrokers())) {
             // No other broker is left to list this one. If the lifecycle can read the cluster id in the node's storage,
             // ClusterIdCheck has already ruled out the hosts of another cluster, and the slow probe is skipped.
-            return ClusterIdCheck.storedClusterId(context.lifecycle(), nodeId).isEmpty()
-                    && context.gateway().answers(nodeId, PROBE_TIMEOUT);
+            return ClusterIdCheck.storedClusterId(lifecycle, nodeId).isEmpty()
+                    && gateway.answers(nodeId, PROBE_TIMEOUT);
         }
         // A stopped broker is usually no longer listed, which saves the slow probe. It can still be listed during a
         // migration, or if it was the ZooKeeper controller, so a listing alone proves nothing.
-        boolean mayBeListed = RequiredReads.tryOnce(
-                        () -> Observed.present(context.gateway().observeBrokers()))
+        boolean mayBeListed = RequiredReads.tryOnce(() -> Observed.present(gateway.observeBrokers()))
                 .value()
                 .map(now -> now.onlineBrokers().contains(nodeId))
                 .orElse(true);
-        return mayBeListed && context.gateway().answers(nodeId, PROBE_TIMEOUT);
+        return mayBeListed && gateway.answers(nodeId, PROBE_TIMEOUT);
     }
 
     /**
@@ -72,7 +74,7 @@ record WrongProcessCheck(RunContext context, ClusterState before, Set<Integer> w
         if (first.isEmpty()) {
             return false;
         }
-        context.signals().sleepUnlessDetached(FETCH_WINDOW);
+        signals.sleepUnlessDetached(FETCH_WINDOW);
         // A running voter's last fetch is now at most 500 ms old, so it has advanced by at least 700 ms. That is more
         // than half the window, and a smaller advance does not count.
         return lastFetch(nodeId)
@@ -84,7 +86,7 @@ record WrongProcessCheck(RunContext context, ClusterState before, Set<Integer> w
     private record Fetch(int epoch, Instant at) {}
 
     private Optional<Fetch> lastFetch(int nodeId) {
-        return RequiredReads.tryOnce(() -> context.gateway().observeReplicas().quorum())
+        return RequiredReads.tryOnce(() -> gateway.observeReplicas().quorum())
                 .value()
                 .flatMap(quorum -> quorum.replica(nodeId)
                         .flatMap(replica -> replica.progress().lastFetchedAt())

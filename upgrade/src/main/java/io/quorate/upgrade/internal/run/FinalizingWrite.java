@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.internal.WriteRefusedException;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * @param nodes the nodes of the roll. All are read, because they may share their settings
  * @param keys the settings that every node must still have
  */
-public record FinalizingWrite(RunContext context, Set<Integer> nodes, Set<String> keys) {
+public record FinalizingWrite(BrokerLifecycle lifecycle, Set<Integer> nodes, Set<String> keys) {
     private static final int MAX_CAUSES = 20;
 
     /** Runs the write. If it fails and is proven to have changed nothing, runs {@code ifUnchanged} before it rethrows the failure. */
@@ -45,7 +46,7 @@ public record FinalizingWrite(RunContext context, Set<Integer> nodes, Set<String
     }
 
     private boolean isReadBackWithKeys(int node) {
-        return RunContext.readIfLifecycleHasNode(() -> context.lifecycle().nextStart(node, keys))
+        return RunContext.readIfLifecycleHasNode(() -> lifecycle.nextStart(node, keys))
                 .flatMap(next -> next.value())
                 .filter(next -> next.settings().keySet().containsAll(keys))
                 .isPresent();

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 
 /**
  * The objects that all steps of a run share, and the reads and waits that many of them need. The launcher creates one for each call (start,
- * finalize or roll back), and nearly every class of a run receives it.
+ * finalize or roll back), and most classes of a run receive it. A class that needs at most three of its parts takes those.
  *
  * @param plan the plan that is being run
  * @param gateway reads and changes the cluster through Kafka's protocol

@@ -91,15 +91,8 @@ public final class RunJournal {
     private final Map<String, String> runValues = new TreeMap<>();
 
     private final Map<String, String> baseline = new TreeMap<>();
-    /** The values of the latest intent for each {@code ACTION/SUBJECT}, except those of restarts. The next two fields have the same keys. */
-    private final Map<String, Map<String, String>> intents = new HashMap<>();
-
-    private final Map<String, Map<String, String>> intentsOfEarlierRuns = new HashMap<>();
-    private final Set<String> results = new HashSet<>();
-    /** For each {@code ACTION/SUBJECT}, how many intents of all runs precede its latest intent. */
-    private final Map<String, Integer> intentPositions = new HashMap<>();
-
     private int intentCount;
+    private final JournaledIntents intents = new JournaledIntents();
     private final Set<String> approvals = new HashSet<>();
     private final Map<String, Set<String>> overrideReasonsByCheck = new HashMap<>();
     private final Map<Integer, NodeHistory> histories = new TreeMap<>();
@@ -151,47 +144,9 @@ public final class RunJournal {
     /** Applies one record to the state, whether it is replayed or has just been written. */
     private void applyRecord(UpgradeRecord record) {
         switch (record.kind()) {
-            case RUN_BEGUN -> {
-                histories.values().forEach(this::rememberUpgrade);
-                // A new run starts with an empty state. The intents of earlier runs stay available for look-up.
-                runValues.clear();
-                baseline.clear();
-                intentsOfEarlierRuns.putAll(intents);
-                intents.clear();
-                results.clear();
-                approvals.clear();
-                overrideReasonsByCheck.clear();
-                histories.replaceAll((_, history) -> history.forNextRun());
-                endValues = Map.of();
-                mode = Optional.empty();
-                wasStarted = false;
-                outcome = Optional.empty();
-                // A stored plan key may have secrets in it. They are hidden in memory,
-                // so that they reach no message and the key still matches its plan. The stored record stays as it is.
-                runValues.putAll(PlanKeys.hideExposedSecrets(record.values()));
-                runValues.forEach(this::decodeInheritedIntent);
-            }
+            case RUN_BEGUN -> applyRunBegun(record);
             case BASELINE -> baseline.putAll(record.values());
-            case PHASE -> {
-                // A new call begins, so the outcome of the previous call no longer applies.
-                Mode nextMode = Mode.valueOf(record.value("mode"));
-                if (nextMode == Mode.ROLL_BACK) {
-                    histories.replaceAll((node, history) ->
-                            keepsEarlierUpdateInRevert(node) ? history.withRevertCancelled() : history);
-                    histories.replaceAll((node, history) ->
-                            goal().equals(goalsOfEarlierUpgrades.get(node)) ? history.withEarlierUpgrade() : history);
-                }
-                mode = Optional.of(nextMode);
-                wasStarted |= mode.get() == Mode.ROLL;
-                runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
-                runValues.put(ACCEPTED_LOSSES, record.value(ACCEPTED_LOSSES));
-                Stream.of(PREVIOUS_RELEASE, SETTINGS_REMAIN)
-                        .filter(record.values()::containsKey)
-                        .forEach(name -> runValues.put(name, record.value(name)));
-
-                endValues = Map.of();
-                outcome = Optional.empty();
-            }
+            case PHASE -> applyCallBegun(record);
             case INTENT -> applyIntent(record);
             case RESULT -> applyResult(record);
             case APPROVAL -> approvals.add(record.value("of"));
@@ -212,12 +167,51 @@ public final class RunJournal {
         }
     }
 
+    private void applyRunBegun(UpgradeRecord record) {
+        histories.values().forEach(this::rememberUpgrade);
+        // A new run starts with an empty state. The intents of earlier runs stay available for look-up.
+        runValues.clear();
+        baseline.clear();
+        intents.beginRun();
+        approvals.clear();
+        overrideReasonsByCheck.clear();
+        histories.replaceAll((_, history) -> history.forNextRun());
+        endValues = Map.of();
+        mode = Optional.empty();
+        wasStarted = false;
+        outcome = Optional.empty();
+        // A stored plan key may have secrets in it. They are hidden in memory,
+        // so that they reach no message and the key still matches its plan. The stored record stays as it is.
+        runValues.putAll(PlanKeys.hideExposedSecrets(record.values()));
+        runValues.forEach(this::decodeInheritedIntent);
+    }
+
+    private void applyCallBegun(UpgradeRecord record) {
+        // A new call begins, so the outcome of the previous call no longer applies.
+        Mode nextMode = Mode.valueOf(record.value("mode"));
+        if (nextMode == Mode.ROLL_BACK) {
+            histories.replaceAll(
+                    (node, history) -> keepsEarlierUpdateInRevert(node) ? history.withRevertCancelled() : history);
+            histories.replaceAll((node, history) ->
+                    goal().equals(goalsOfEarlierUpgrades.get(node)) ? history.withEarlierUpgrade() : history);
+        }
+        mode = Optional.of(nextMode);
+        wasStarted |= mode.get() == Mode.ROLL;
+        runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
+        runValues.put(ACCEPTED_LOSSES, record.value(ACCEPTED_LOSSES));
+        Stream.of(PREVIOUS_RELEASE, SETTINGS_REMAIN)
+                .filter(record.values()::containsKey)
+                .forEach(name -> runValues.put(name, record.value(name)));
+
+        endValues = Map.of();
+        outcome = Optional.empty();
+    }
+
     /** Turns a value that {@link #encodeIntentForNextRun} has produced back into a part of an intent. Ignores any other value. */
     private void decodeInheritedIntent(String name, String value) {
         String[] parts = name.split("/", 4);
         if (parts.length == 4 && parts[0].equals(INHERITED)) {
-            intents.computeIfAbsent(parts[1] + "/" + parts[2], key -> new TreeMap<>())
-                    .put(parts[3], value);
+            intents.inheritValue(parts[1] + "/" + parts[2], parts[3], value);
             // Only the previous settings of nodes that may be updated are inherited.
             if (parts[1].equals(JournalAction.SETTINGS.name())) {
                 changeHistory(Integer.parseInt(parts[2]), NodeHistory::withInheritedUpdate);
@@ -260,10 +254,7 @@ public final class RunJournal {
             return;
         }
         String key = JournalKey.textOf(record);
-        intents.put(key, record.values());
-        intentPositions.put(key, position);
-        // If the action is being repeated, the result of the earlier attempt says nothing about this one.
-        results.remove(key);
+        intents.add(key, record.values(), position);
         if (key.equals(JournalKey.CORRECTED_PLAN.toString())) {
             runValues.put(PlanKeys.PLAN_KEY, record.value(PlanKeys.PLAN_KEY));
             runValues.put(PlanKeys.SECRETS_DIGEST, record.value(PlanKeys.SECRETS_DIGEST));
@@ -279,7 +270,7 @@ public final class RunJournal {
         JournalKey.parseRestart(record)
                 .ifPresentOrElse(
                         key -> changeHistory(key.nodeId(), history -> history.afterResult(key.action(), key.roll())),
-                        () -> results.add(JournalKey.textOf(record)));
+                        () -> intents.addResult(JournalKey.textOf(record)));
     }
 
     private void changeHistory(int nodeId, UnaryOperator<NodeHistory> change) {
@@ -298,7 +289,8 @@ public final class RunJournal {
     public synchronized boolean isSettled() {
         return !containsRun()
                 || isAbandoned()
-                || (runValues.containsKey(FIRST_CHANGE) && !intents.containsKey(runValues.get(FIRST_CHANGE)))
+                || (runValues.containsKey(FIRST_CHANGE)
+                        && intents.latest(runValues.get(FIRST_CHANGE)).isEmpty())
                 || outcome.equals(Optional.of(Outcome.FINISHED))
                 || outcome.equals(Optional.of(Outcome.ROLLED_BACK));
     }
@@ -328,7 +320,7 @@ public final class RunJournal {
     }
 
     private synchronized boolean hasAnyIntent(JournalAction action) {
-        return intents.keySet().stream().anyMatch(key -> key.startsWith(action + "/"));
+        return intents.hasAny(action);
     }
 
     /** What the run has done to the node so far. */
@@ -443,17 +435,17 @@ public final class RunJournal {
     }
 
     public synchronized boolean hasIntent(JournalKey key) {
-        return intents.containsKey(key.toString());
+        return intents.latest(key.toString()).isPresent();
     }
 
     /** Whether the action has a result that no later intent has cancelled. */
     public synchronized boolean hasResult(JournalKey key) {
-        return results.contains(key.toString());
+        return intents.hasResult(key.toString());
     }
 
     /** The values of this run's latest intent with this key; empty if there is none. */
     public synchronized Optional<Map<String, String>> intent(JournalKey key) {
-        return Optional.ofNullable(intents.get(key.toString()));
+        return intents.latest(key.toString());
     }
 
     /** Like {@link #intent}, but falls back to the latest such intent of an earlier run. */
@@ -463,12 +455,12 @@ public final class RunJournal {
 
     /** The values of the latest intent with this key before this run began; empty if there is none. */
     public synchronized Optional<Map<String, String>> intentOfEarlierRun(JournalKey key) {
-        return Optional.ofNullable(intentsOfEarlierRuns.get(key.toString()));
+        return intents.latestOfEarlierRuns(key.toString());
     }
 
     /** The position of the latest such intent among the intents of all runs, which tells their order. It is -1 if there is none. */
     public synchronized int positionOfIntent(JournalKey key) {
-        return intentPositions.getOrDefault(key.toString(), -1);
+        return intents.position(key.toString());
     }
 
     /** Returns the writer of the records of the node's restart in that roll. */

@@ -355,7 +355,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public boolean restoreSettings(Fence fence, int nodeId, String name) {
-        return restore(fence, nodeId, name, Optional.empty());
+        return restore(fence, nodeId, name, new RestoreScope.WholeCopy());
     }
 
     @Override
@@ -365,13 +365,13 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public boolean restoreKeys(Fence fence, int nodeId, String name, Set<String> keys) {
-        return restore(fence, nodeId, name, Optional.of(keys));
+        return restore(fence, nodeId, name, new RestoreScope.Keys(keys));
     }
 
-    private boolean restore(Fence fence, int nodeId, String name, Optional<Set<String>> keys) {
+    private boolean restore(Fence fence, int nodeId, String name, RestoreScope scope) {
         AtomicBoolean found = new AtomicBoolean();
         withNodeSet(
-                nodeId, "restore the settings of", set -> found.set(configs.restore(set, nodeId, fence, name, keys)));
+                nodeId, "restore the settings of", set -> found.set(configs.restore(set, nodeId, fence, name, scope)));
         return found.get();
     }
 

@@ -212,8 +212,8 @@ final class PodConfigs {
                                 .with(name, KeptSecrets.hide(files.getOrDefault(fileName(set, nodeId), "")))));
     }
 
-    /** Restores these keys from the named copy, or else all of it. Returns false if there is no such copy. */
-    boolean restore(NodeSet set, int nodeId, Fence fence, String name, Optional<Set<String>> onlyKeys) {
+    /** Restores the named copy, or some of its keys. Returns false if there is no such copy. */
+    boolean restore(NodeSet set, int nodeId, Fence fence, String name, RestoreScope scope) {
         KubernetesSerialization json = client.getKubernetesSerialization();
         AtomicBoolean found = new AtomicBoolean();
         if (isShared(set, nodeId)) {
@@ -221,8 +221,7 @@ final class PodConfigs {
                 Optional<String> kept = new KeptSettings(json, annotations.get(KEPT)).get(name);
                 List<EnvVar> present = template.environment();
                 kept.map(text -> KeptSecrets.restore(List.of(json.unmarshal(text, EnvVar[].class)), present))
-                        .map(saved -> onlyKeys.map(keys -> RestoredVariables.merge(keys, saved, present))
-                                .orElse(saved))
+                        .map(saved -> scope.restoredEnvironment(saved, present))
                         .ifPresent(template::setEnvironment);
                 found.set(kept.isPresent());
             });
@@ -231,8 +230,7 @@ final class PodConfigs {
                 Optional<String> kept = new KeptSettings(json, files.get(savedCopiesFileName(set, nodeId))).get(name);
                 String present = files.getOrDefault(fileName(set, nodeId), "");
                 kept.map(text -> KeptSecrets.restore(text, present))
-                        .map(saved -> onlyKeys.map(keys -> PropertiesLines.restore(keys, saved, present))
-                                .orElse(saved))
+                        .map(saved -> scope.restoredFile(saved, present))
                         .ifPresent(text -> files.put(fileName(set, nodeId), text));
                 found.set(kept.isPresent());
             });

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan.internal;
 
-import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.BrokerSettings;
@@ -34,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It compares the static values that the running broker reports with the {@link NextStart} that its lifecycle reads. The preflight uses
  * it for the plan, and the run around the restart and the rollback of a node.
- *
- * <p>In a {@code Map<String, Optional<String>>} of this class, an empty value means that the file does not set the key. A missing key means
- * that its value is unknown.
  */
 public final class PendingEdits {
 
@@ -67,23 +63,11 @@ public final class PendingEdits {
 
     private PendingEdits() {}
 
-    /** Returns the values that a running broker read from its file when it started. Omits those that the broker does not disclose. */
-    public static Map<String, Optional<String>> loadedValues(BrokerSettings broker, Set<String> keys) {
-        Map<String, Optional<String>> values = new TreeMap<>();
-        for (String key : keys) {
-            Optional<ConfigValue> inFile = broker.valueFrom(ConfigValue.Source.STATIC_BROKER, key);
-            if (inFile.filter(ConfigValue::isHidden).isEmpty()) {
-                values.put(key, inFile.map(ConfigValue::value));
-            }
-        }
-        return values;
-    }
-
     /**
      * Returns the change from the loaded values to those of the next start. Omits the keys that are unreadable in the next start, and those
      * that the run's own change overwrites.
      */
-    public static ConfigChange between(Map<String, Optional<String>> loaded, NextStart next, ConfigChange runChange) {
+    public static ConfigChange between(FileValues loaded, NextStart next, ConfigChange runChange) {
         Set<String> skipped = Changes.keys(runChange);
         skipped.addAll(next.unreadable().keySet());
         Map<String, String> set = new TreeMap<>();
@@ -100,20 +84,6 @@ public final class PendingEdits {
         set.keySet().removeAll(skipped);
         unset.removeAll(skipped);
         return Changes.unchecked(set, unset);
-    }
-
-    /** Returns a start's values of the compared keys. Omits those that are unreadable or malformed. */
-    public static Map<String, Optional<String>> validValues(NextStart start) {
-        Map<String, Optional<String>> values = new TreeMap<>();
-        for (String key : COMPARED_KEYS) {
-            Optional<String> value = Optional.ofNullable(start.settings().get(key));
-            if (!start.unreadable().containsKey(key)
-                    && value.flatMap(text -> BrokerKeys.expectedIfInvalid(key, text))
-                            .isEmpty()) {
-                values.put(key, value);
-            }
-        }
-        return values;
     }
 
     /**
@@ -138,21 +108,6 @@ public final class PendingEdits {
             }
         });
         return problems;
-    }
-
-    /** Writes a change into the given map. */
-    public static void writeInto(ConfigChange change, Map<String, Optional<String>> values) {
-        change.set().forEach((key, value) -> values.put(key, Optional.of(value)));
-        change.unset().forEach(key -> values.put(key, Optional.empty()));
-    }
-
-    /** Returns a {@link NextStart} with exactly these values. A compared key that the map lacks is marked as unreadable. */
-    public static NextStart asNextStart(Map<String, Optional<String>> loaded) {
-        Set<String> omitted = new TreeSet<>(COMPARED_KEYS);
-        omitted.removeAll(loaded.keySet());
-        NextStart.Builder start = NextStart.builder().unreadable(omitted, "the broker does not report it");
-        loaded.forEach((key, value) -> value.ifPresent(text -> start.setting(key, text)));
-        return start.build();
     }
 
     /** Returns the log dirs of a start; none if they are unreadable. */

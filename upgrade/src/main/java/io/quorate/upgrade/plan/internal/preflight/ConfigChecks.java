@@ -128,75 +128,92 @@ public final class ConfigChecks {
      * afterwards. The worst entry decides its severity.
      */
     private void checkConfigs(Findings findings) {
-        List<Observation> failures = new ArrayList<>();
-        List<Observation> warnings = new ArrayList<>();
-        List<Observation> notes = new ArrayList<>();
-        // A problem that the lifecycle found on a host does not count if the request changes that key.
-        new TreeMap<>(survey.hosts())
-                .forEach((node, host) -> host.configProblems().orElse(List.of()).stream()
-                        .filter(problem -> !Changes.keys(changeFor(node)).contains(problem.key()))
-                        .forEach(problem -> failures.add(Observations.of(
-                                Observation.Type.MUST_CHANGE, "node " + node + ": " + problem.message()))));
-        new ListenerChecks(survey.state(), changes)
-                .problems()
-                .forEach(text -> failures.add(Observations.of(Observation.Type.MUST_CHANGE, text)));
-        findMalformedThrottles().forEach(text -> failures.add(Observations.of(Observation.Type.MUST_CHANGE, text)));
-        // EffectChecks runs twice, as SettingChecks does below. A failure with the request alone fails the check. A
-        // failure that appears only with the pending edits is a warning.
-        List<String> effectFailuresOfRequest = new EffectChecks(survey, request, requestedSettings).failures();
-        effectFailuresOfRequest.forEach(text -> failures.add(Observations.of(Observation.Type.MUST_CHANGE, text)));
-        EffectChecks effects = new EffectChecks(survey, request, settingsWithEdits);
-        Stream.of(effects.failures(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
-                .flatMap(List::stream)
-                .filter(text -> !effectFailuresOfRequest.contains(text))
-                .forEach(text -> warnings.add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
+        CheckEntries entries = new CheckEntries();
+        addInvalidSettings(entries);
+        addIneffectiveSettings(entries);
         // Compare the oldest running release with the target. A plain restart is checked against the running release.
         request.target()
                 .map(KafkaVersion::line)
                 .or(() -> SurveyedNodes.oldestRelease(survey))
-                .ifPresent(to -> {
-                    ReleaseLine from = SurveyedNodes.oldestRelease(survey).orElse(to);
-                    SettingChecks releaseChecks = new SettingChecks(survey, settingsWithEdits, from, to);
-                    List<String> releaseFailuresOfRequest = (settingsWithEdits
-                                            .pendingEdits()
-                                            .isEmpty()
-                                    ? releaseChecks
-                                    : new SettingChecks(survey, requestedSettings, from, to))
-                            .describeRemarks(SettingChecks.Kind.BREAKS);
-                    releaseFailuresOfRequest.forEach(
-                            text -> failures.add(Observations.of(Observation.Type.MUST_CHANGE, text)));
-                    releaseChecks.describeRemarks(SettingChecks.Kind.BREAKS).stream()
-                            .filter(text -> !releaseFailuresOfRequest.contains(text))
-                            .forEach(text -> warnings.add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
-                    releaseChecks.describeRemarks(SettingChecks.Kind.DIFFERS).forEach(text -> {
-                        Observation remark = Observations.of(Observation.Type.SHOULD_CHECK, text);
-                        warnings.add(
-                                releaseChecks.gapOf(text).map(remark::causedBy).orElse(remark));
-                    });
-                    if (!from.equals(to)) {
-                        describeUncheckedControllers()
-                                .ifPresent(text -> warnings.add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
-                    }
-                    releaseChecks
-                            .describeRemarks(SettingChecks.Kind.OBSOLETE)
-                            .forEach(text -> warnings.add(Observations.of(Observation.Type.AFTER_RUN, text)));
-                    describeNewDefaults("brokers", releaseChecks.defaultsInUse())
-                            .ifPresent(text -> notes.add(Observations.of(Observation.Type.AFTER_RUN, text)));
-                    for (Of client : List.of(Of.PRODUCER, Of.CONSUMER, Of.ADMIN)) {
-                        describeNewDefaults(
-                                        client.name().toLowerCase(Locale.ROOT) + " clients that you upgrade from "
-                                                + from + " to " + to,
-                                        SettingTable.builtIn().changedDefaults(client, from, to))
-                                .ifPresent(text -> notes.add(Observations.of(Observation.Type.AFTER_RUN, text)));
-                    }
-                });
-        describeObsoletePins().ifPresent(text -> notes.add(Observations.of(Observation.Type.AFTER_RUN, text)));
+                .ifPresent(to -> addProblemsWithRelease(entries, to));
+        describeObsoletePins()
+                .ifPresent(text -> entries.notes().add(Observations.of(Observation.Type.AFTER_RUN, text)));
         Secrets.pluginValuesWarning(Changes.allWithScopePrefixes(request).set())
-                .ifPresent(text -> warnings.add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
-        warnings.addAll(Findings.describeGaps(survey.state().brokerConfigs()));
-        warnings.addAll(Findings.describeGaps(survey.state().topicConfigs()));
-        List<Observation> allEntries =
-                Stream.of(failures, warnings, notes).flatMap(List::stream).toList();
+                .ifPresent(text -> entries.warnings().add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
+        entries.warnings().addAll(Findings.describeGaps(survey.state().brokerConfigs()));
+        entries.warnings().addAll(Findings.describeGaps(survey.state().topicConfigs()));
+        addConfigsFinding(findings, entries);
+    }
+
+    private void addInvalidSettings(CheckEntries entries) {
+        // A problem that the lifecycle found on a host does not count if the request changes that key.
+        new TreeMap<>(survey.hosts())
+                .forEach((node, host) -> host.configProblems().orElse(List.of()).stream()
+                        .filter(problem -> !Changes.keys(changeFor(node)).contains(problem.key()))
+                        .forEach(problem -> entries.failures()
+                                .add(Observations.of(
+                                        Observation.Type.MUST_CHANGE, "node " + node + ": " + problem.message()))));
+        new ListenerChecks(survey.state(), changes)
+                .problems()
+                .forEach(text -> entries.failures().add(Observations.of(Observation.Type.MUST_CHANGE, text)));
+        findMalformedThrottles()
+                .forEach(text -> entries.failures().add(Observations.of(Observation.Type.MUST_CHANGE, text)));
+    }
+
+    /** A failure with the request alone fails the check. One that appears only with the pending edits is a warning. */
+    private void addIneffectiveSettings(CheckEntries entries) {
+
+        List<String> effectFailuresOfRequest =
+                EffectChecks.run(survey, request, requestedSettings).failures();
+        effectFailuresOfRequest.forEach(
+                text -> entries.failures().add(Observations.of(Observation.Type.MUST_CHANGE, text)));
+        EffectChecks effects = EffectChecks.run(survey, request, settingsWithEdits);
+        Stream.of(effects.failures(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
+                .flatMap(List::stream)
+                .filter(text -> !effectFailuresOfRequest.contains(text))
+                .forEach(text -> entries.warnings().add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
+    }
+
+    /** As in {@link #addIneffectiveSettings}, a setting that breaks only with the pending edits is a warning. */
+    private void addProblemsWithRelease(CheckEntries entries, ReleaseLine to) {
+        ReleaseLine from = SurveyedNodes.oldestRelease(survey).orElse(to);
+        SettingChecks releaseChecks = SettingChecks.run(survey, settingsWithEdits, from, to);
+        List<String> releaseFailuresOfRequest = (settingsWithEdits
+                                .pendingEdits()
+                                .isEmpty()
+                        ? releaseChecks
+                        : SettingChecks.run(survey, requestedSettings, from, to))
+                .describeRemarks(SettingChecks.Kind.BREAKS);
+        releaseFailuresOfRequest.forEach(
+                text -> entries.failures().add(Observations.of(Observation.Type.MUST_CHANGE, text)));
+        releaseChecks.describeRemarks(SettingChecks.Kind.BREAKS).stream()
+                .filter(text -> !releaseFailuresOfRequest.contains(text))
+                .forEach(text -> entries.warnings().add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
+        releaseChecks.describeRemarks(SettingChecks.Kind.DIFFERS).forEach(text -> {
+            Observation remark = Observations.of(Observation.Type.SHOULD_CHECK, text);
+            entries.warnings()
+                    .add(releaseChecks.gapOf(text).map(remark::causedBy).orElse(remark));
+        });
+        if (!from.equals(to)) {
+            describeUncheckedControllers()
+                    .ifPresent(text -> entries.warnings().add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
+        }
+        releaseChecks
+                .describeRemarks(SettingChecks.Kind.OBSOLETE)
+                .forEach(text -> entries.warnings().add(Observations.of(Observation.Type.AFTER_RUN, text)));
+        describeNewDefaults("brokers", releaseChecks.defaultsInUse())
+                .ifPresent(text -> entries.notes().add(Observations.of(Observation.Type.AFTER_RUN, text)));
+        for (Of client : List.of(Of.PRODUCER, Of.CONSUMER, Of.ADMIN)) {
+            describeNewDefaults(
+                            client.name().toLowerCase(Locale.ROOT) + " clients that you upgrade from " + from + " to "
+                                    + to,
+                            SettingTable.builtIn().changedDefaults(client, from, to))
+                    .ifPresent(text -> entries.notes().add(Observations.of(Observation.Type.AFTER_RUN, text)));
+        }
+    }
+
+    private void addConfigsFinding(Findings findings, CheckEntries entries) {
+        List<Observation> allEntries = entries.mostSevereFirst();
         List<String> scopeProblems = new ScopeChecks(request, roles).problems();
         String remedy = Changes.allWithScopePrefixes(request).set().isEmpty()
                 ? "To change static node settings during the roll, use UpgradeRequest.Builder.change."
@@ -208,9 +225,9 @@ public final class ConfigChecks {
                     Stream.concat(scopeProblems.stream().map(Observations::plain), allEntries.stream())
                             .toList(),
                     "Correct the request and plan again.");
-        } else if (!failures.isEmpty()) {
+        } else if (!entries.failures().isEmpty()) {
             findings.addFailed(PreflightCheck.CONFIGS, allEntries, remedy);
-        } else if (!warnings.isEmpty()) {
+        } else if (!entries.warnings().isEmpty()) {
             findings.addWarning(PreflightCheck.CONFIGS, allEntries, request.changesSettings() ? "" : remedy);
         } else {
             findings.addNote(PreflightCheck.CONFIGS, allEntries, "");

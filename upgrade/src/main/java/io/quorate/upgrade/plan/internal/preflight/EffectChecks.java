@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
  * overrides them. Without it, a run could restart every node and succeed although the setting does nothing, or break the controller quorum.
  *
  * <p>{@link ConfigChecks} uses it during the preflight, once for the request alone and once with the edits that are pending in the brokers'
- * files. The constructor runs the checks.
+ * files.
  */
 final class EffectChecks {
     /** Settings that apply only when Kafka creates an internal topic, mapped to that topic. */
@@ -59,10 +59,23 @@ final class EffectChecks {
 
     private final Map<String, Set<Integer>> warnings = new LinkedHashMap<>();
 
-    EffectChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
-        this.state = survey.state();
+    private EffectChecks(ClusterState state, RestartedSettings settings) {
+        this.state = state;
         this.settings = settings;
-        // Check the values that each node gets, including those for dedicated controllers.
+    }
+
+    /** Runs the checks. Their order is that of the remarks. */
+    static EffectChecks run(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
+        EffectChecks checks = new EffectChecks(survey.state(), settings);
+        checks.checkNewValues(survey);
+        checks.checkAgainstCurrentSettings(survey);
+        checks.checkThreadCounts(survey, request);
+        checks.checkLostTimes();
+        return checks;
+    }
+
+    /** Checks the values that each node gets, including those for dedicated controllers. */
+    private void checkNewValues(UpgradeSurvey survey) {
         settings.changes().forEach((node, change) -> {
             change.set()
                     .forEach((key, value) -> BrokerKeys.expectedIfInvalid(key, value)
@@ -83,7 +96,10 @@ final class EffectChecks {
                 Changes.keys(change).forEach(key -> checkControllerAppliedKey(node, key));
             }
         });
-        // The remaining checks need a node's current settings, so they cover only brokers.
+    }
+
+    /** These checks need a node's current settings, so they cover only brokers. */
+    private void checkAgainstCurrentSettings(UpgradeSurvey survey) {
         settings.brokers()
                 .forEach((node, broker) ->
                         Changes.keys(settings.changeFor(node)).forEach(key -> checkNotOverridden(node, broker, key)));
@@ -101,6 +117,9 @@ final class EffectChecks {
                                 text -> addRemark(failures, node, text),
                                 text -> addRemark(warnings, node, text))
                         .check());
+    }
+
+    private void checkThreadCounts(UpgradeSurvey survey, UpgradeRequest request) {
         settings.brokers().forEach((node, broker) -> {
             // A starting KRaft broker can reject a dynamic thread count that is too far from the one in its file.
             if (survey.era() == Era.KRAFT && request.restarts(node)) {
@@ -115,6 +134,9 @@ final class EffectChecks {
                                         + ", for example with change(...) in this request"));
             }
         });
+    }
+
+    private void checkLostTimes() {
         // A Kafka bug can reset a retention or roll time in hours or minutes when a KRaft broker starts.
         settings.lostTimes()
                 .forEach((node, times) -> times.forEach((key, time) -> addRemark(

@@ -11,6 +11,7 @@ import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.FileValues;
 import io.quorate.upgrade.plan.internal.Observations;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.plan.internal.TopicRiskFindings;
@@ -44,17 +45,28 @@ final class EphemeralStorage {
     private final Map<Integer, Set<String>> discardedDirectories = new TreeMap<>();
     private final Map<Observation, Set<String>> topicsByLoss = new LinkedHashMap<>();
 
-    EphemeralStorage(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
-        this.state = survey.state();
+    private EphemeralStorage(ClusterState state, UpgradeRequest request) {
+        this.state = state;
         this.request = request;
+    }
+
+    /** Finds what the restarts of the request discard. */
+    static EphemeralStorage find(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
+        EphemeralStorage storage = new EphemeralStorage(survey.state(), request);
+        storage.recordEphemeralDirs(survey, settings);
+        storage.recordLostOnlyCopies();
+        return storage;
+    }
+
+    private void recordEphemeralDirs(UpgradeSurvey survey, RestartedSettings settings) {
         settings.nextStarts().forEach((node, nextStart) -> {
             Optional<RestartedSettings.Broker> broker =
                     Optional.ofNullable(settings.brokers().get(node));
             // The directories that the node uses at present. They come from the settings that the broker reports;
             // without these, they are taken to be those of the next start.
             NextStart runningConfig = broker.filter(_ -> survey.brokerSettings().containsKey(node))
-                    .map(brokerSettings -> PendingEdits.asNextStart(
-                            PendingEdits.loadedValues(brokerSettings.before(), PendingEdits.COMPARED_KEYS)))
+                    .map(brokerSettings ->
+                            FileValues.loadedBy(brokerSettings.before()).asNextStart())
                     .orElse(nextStart);
             if (broker.isPresent()) {
                 recordEphemeralLogDirs(node, nextStart, runningConfig);
@@ -65,6 +77,9 @@ final class EphemeralStorage {
                         .ifPresent(dir -> recordEphemeralMetadataDir(node, dir));
             }
         });
+    }
+
+    private void recordLostOnlyCopies() {
         discardedReplicas.forEach((node, replicas) -> replicas.stream()
                 .filter(replica -> !hasOtherCopy(node, replica))
                 .forEach(replica -> topicsByLoss

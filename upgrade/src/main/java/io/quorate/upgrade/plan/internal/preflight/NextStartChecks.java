@@ -80,7 +80,7 @@ final class NextStartChecks {
         this.survey = survey;
         this.request = request;
         this.settings = settings;
-        this.storage = new EphemeralStorage(survey, request, settings);
+        this.storage = EphemeralStorage.find(survey, request, settings);
         this.stoppedNodes = new ClusterNodes(settings.roles())
                 .restartedBy(request).stream()
                         .filter(nodeId -> SurveyedNodes.isStopped(survey, nodeId))
@@ -105,6 +105,18 @@ final class NextStartChecks {
                         node,
                         "also starts with the pending edits of its configuration (" + edit.describe() + ")",
                         "A rollback does not undo a pending edit."));
+        addRejectedValues(requestedSettings);
+        storage.discardedDirectories()
+                .forEach(
+                        (node, dirs) -> addUnrequestedChange(
+                                node,
+                                "loses " + Text.and(dirs) + " in its restart, because no persistent volume holds that",
+                                "A node without its data has to copy it again, and a controller of a dynamic quorum loses its vote."));
+        checkDataLoss(findings, requestedSettings);
+        addNextStartFinding(findings);
+    }
+
+    private void addRejectedValues(RestartedSettings requestedSettings) {
         settings.nextStarts().forEach((node, next) -> {
             for (String text : PendingEdits.describeUnparsableValues(
                     next,
@@ -125,13 +137,9 @@ final class NextStartChecks {
                 }
             }
         }
-        storage.discardedDirectories()
-                .forEach(
-                        (node, dirs) -> addUnrequestedChange(
-                                node,
-                                "loses " + Text.and(dirs) + " in its restart, because no persistent volume holds that",
-                                "A node without its data has to copy it again, and a controller of a dynamic quorum loses its vote."));
-        checkDataLoss(findings, requestedSettings);
+    }
+
+    private void addNextStartFinding(Findings findings) {
         List<Observation> lines = new ArrayList<>(Observations.plain(EffectChecks.describeRemarks(unrequestedChanges)));
         uncheckedNotes.forEach((note, nodes) -> {
             // A note without a gap is about settings that the broker or the lifecycle does not report.

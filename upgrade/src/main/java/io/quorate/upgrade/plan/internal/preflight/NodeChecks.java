@@ -77,34 +77,56 @@ public final class NodeChecks {
      * former controllers that may block the finalization.
      */
     private void checkNodes(Findings findings) {
-        List<Observation> failures = new ArrayList<>();
-        List<Observation> warnings = new ArrayList<>();
-        List<Observation> notes = new ArrayList<>();
+        CheckEntries entries = new CheckEntries();
+        List<String> remedies = new ArrayList<>();
+        addBrokersThatAreDown(entries, remedies);
+        addStoppedObservers(entries, remedies);
+        List<String> formerControllers = describeFormerControllers();
+        if (!formerControllers.isEmpty()) {
+            entries.warnings().addAll(Observations.plain(formerControllers));
+            remedies.add(FormerControllers.REMEDY);
+        }
+        addUnreadRegistrations(entries);
+        if (!entries.failures().isEmpty()) {
+            entries.failures().addAll(Observations.plain(formerControllers));
+            findings.addFailed(PreflightCheck.NODES, entries.failures(), String.join(" ", remedies));
+        } else if (entries.warnings().isEmpty()) {
+            findings.addNote(PreflightCheck.NODES, entries.notes(), "");
+        } else {
+            entries.warnings().addAll(entries.notes());
+            findings.addWarning(PreflightCheck.NODES, entries.warnings(), String.join(" ", remedies));
+        }
+    }
+
+    private void addBrokersThatAreDown(CheckEntries entries, List<String> remedies) {
         for (Gap gap : survey.state().brokers().gaps()) {
             if (gap.category() != Gap.Category.UNSUPPORTED) {
-                failures.add(Observations.unread(gap));
+                entries.failures().add(Observations.unread(gap));
             } else {
                 // The cluster or the client is too old to list the brokers that are down. That alone is no fault.
-                notes.add(
-                        gap.needsNewerClient()
-                                ? Observations.unread(gap)
-                                : Observations.plain("this release does not list brokers that are down"));
+                entries.notes()
+                        .add(
+                                gap.needsNewerClient()
+                                        ? Observations.unread(gap)
+                                        : Observations.plain("this release does not list brokers that are down"));
             }
         }
         survey.state().brokers().orElse(List.of()).stream()
                 .filter(Broker::fenced)
-                .forEach(broker ->
-                        failures.add(Observations.plain("broker " + broker.nodeId() + " is registered but fenced")));
-        List<String> remedies = new ArrayList<>();
-        if (!failures.isEmpty()) {
+                .forEach(broker -> entries.failures()
+                        .add(Observations.plain("broker " + broker.nodeId() + " is registered but fenced")));
+        if (!entries.failures().isEmpty()) {
             remedies.add("Start it, or unregister it if it was decommissioned (Reassignments.unregister):"
                     + " a registered node on an old release blocks the finalization of feature levels.");
-        } else if (!notes.isEmpty() && hasReplicasOnUnlistedBrokers()) {
+        } else if (!entries.notes().isEmpty() && hasReplicasOnUnlistedBrokers()) {
             // A note at this point means that brokers which are down cannot be listed. The replica assignments show
             // that one is missing.
-            warnings.add(Observations.plain("a broker that hosts replicas is not listed"));
+            entries.warnings().add(Observations.plain("a broker that hosts replicas is not listed"));
             remedies.add("Make sure that no broker is down.");
         }
+    }
+
+    private void addStoppedObservers(CheckEntries entries, List<String> remedies) {
         // The quorum's leader still lists an observer for a while after it has stopped. The planner leaves such a node
         // out of the survey's versions, and the run does not start it.
         List<String> stoppedObservers = survey.state().quorum().value().stream()
@@ -116,34 +138,25 @@ public final class NodeChecks {
                         "node " + node + " has stopped and is neither a broker nor a voter, so it is not in the plan")
                 .toList();
         if (!stoppedObservers.isEmpty()) {
-            warnings.addAll(Observations.plain(stoppedObservers));
+            entries.warnings().addAll(Observations.plain(stoppedObservers));
             remedies.add("Unless the stopped node was decommissioned, start it and plan again.");
         }
-        List<String> formerControllers = describeFormerControllers();
-        if (!formerControllers.isEmpty()) {
-            warnings.addAll(Observations.plain(formerControllers));
-            remedies.add(FormerControllers.REMEDY);
-        }
+    }
+
+    private void addUnreadRegistrations(CheckEntries entries) {
         for (Gap gap : survey.registeredControllers().gaps()) {
             if (!finalization.isEmpty() && gap.category() != Gap.Category.NOT_ASKED) {
                 // A secured controller does not answer this read (UNSUPPORTED with SASL, DENIED without the ACL), so
                 // those two gaps are only notes. If a former controller does block the finalization, the refusal of the
                 // finalization gives the remedy.
-                (gap.category() == Gap.Category.UNSUPPORTED || gap.category() == Gap.Category.DENIED ? notes : warnings)
+                (gap.category() == Gap.Category.UNSUPPORTED || gap.category() == Gap.Category.DENIED
+                                ? entries.notes()
+                                : entries.warnings())
                         .add(Observations.plain(
                                         "a former controller, if any, can block the finalization: could not read "
                                                 + gap.describe())
                                 .causedBy(gap));
             }
-        }
-        if (!failures.isEmpty()) {
-            failures.addAll(Observations.plain(formerControllers));
-            findings.addFailed(PreflightCheck.NODES, failures, String.join(" ", remedies));
-        } else if (warnings.isEmpty()) {
-            findings.addNote(PreflightCheck.NODES, notes, "");
-        } else {
-            warnings.addAll(notes);
-            findings.addWarning(PreflightCheck.NODES, warnings, String.join(" ", remedies));
         }
     }
 

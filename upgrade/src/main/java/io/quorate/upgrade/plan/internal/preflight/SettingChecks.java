@@ -74,7 +74,7 @@ final class SettingChecks {
 
     private final Map<String, Gap> gapsByRemark = new HashMap<>();
 
-    SettingChecks(UpgradeSurvey survey, RestartedSettings settings, ReleaseLine from, ReleaseLine to) {
+    private SettingChecks(UpgradeSurvey survey, RestartedSettings settings, ReleaseLine from, ReleaseLine to) {
         this.survey = survey;
         this.settings = settings;
         this.from = from;
@@ -83,17 +83,35 @@ final class SettingChecks {
                 NewerRelease.newestKnownRelease(ReleaseTable.builtIn()).line();
         this.releaseInTables = to.isAtLeast(newest) ? newest : to;
         this.changedDefaults = TABLE.changedDefaults(Of.BROKER, from, to);
-        new TreeMap<>(survey.state().brokerConfigs().orElse(Map.of())).forEach(this::checkBroker);
-        new TreeMap<>(survey.state().topicConfigs().orElse(Map.of())).forEach(this::checkTopic);
+    }
+
+    /** Runs the checks. Their order is that of the remarks. */
+    static SettingChecks run(UpgradeSurvey survey, RestartedSettings settings, ReleaseLine from, ReleaseLine to) {
+        SettingChecks checks = new SettingChecks(survey, settings, from, to);
+        new TreeMap<>(survey.state().brokerConfigs().orElse(Map.of())).forEach(checks::checkBroker);
+        new TreeMap<>(survey.state().topicConfigs().orElse(Map.of())).forEach(checks::checkTopic);
+        checks.checkNewKeys();
+        checks.checkControllers();
+        checks.checkReliedOnTimestampLimit();
+        return checks;
+    }
+
+    private void checkNewKeys() {
         settings.changes().values().stream()
                 .flatMap(change -> change.set().keySet().stream())
                 .distinct()
                 .collect(Collectors.groupingBy(
                         key -> BrokerKeys.judge(key, to.major(), to.minor()), TreeMap::new, Collectors.toList()))
                 .forEach(this::reportUnknownKeys);
+    }
+
+    private void checkControllers() {
         settings.changes().keySet().stream()
                 .filter(node -> survey.state().broker(node).isEmpty())
                 .forEach(this::checkController);
+    }
+
+    private void checkReliedOnTimestampLimit() {
         // If a broker relies on the changed default of the limit on timestamps, take it off the list of new defaults.
         // It gets remarks of its own instead, unless this is a downgrade.
         if (defaultsInUse.remove(BROKER_TIMESTAMP_LIMIT) != null && to.isAtLeast(from)) {
