@@ -7,6 +7,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
+import io.quorate.upgrade.plan.internal.UpgradeSurveyBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,9 @@ class ImmutableValuesTest extends ImmutableValues {
         return Map.of(
                 UpgradePlanBuilder.class,
                 () -> new UpgradePlanBuilder(
-                        "a", Era.KRAFT, UpgradeRequest.restart().build()));
+                        "a", Era.KRAFT, UpgradeRequest.restart().build()),
+                UpgradeSurveyBuilder.class,
+                () -> new UpgradeSurveyBuilder(
+                        ClusterState.builder("a", Instant.EPOCH).build(), Era.KRAFT));
     }
 }

@@ -48,7 +48,7 @@ class VersionDetectionTest {
     /** What 24 real brokers answered, each on the protocol of its release. */
     static Stream<Arguments> realBrokers() {
         Map<String, Map<Integer, VersionRange>> answers = new TreeMap<>();
-        for (Map<String, String> row : CsvResource.readRows(VersionDetectionTest.class, "api-versions-observed.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(ReleaseTable.class, "api-versions-observed.csv")) {
             boolean featuresTell = CsvResource.cell(row, "mode").equals("kraft")
                     && CsvResource.cell(row, "release").startsWith("3.4");
             if (CsvResource.cell(row, "listener").equals("broker") && !featuresTell) {
