@@ -130,6 +130,20 @@ class SavedSettingsTest {
     }
 
     @Test
+    void aSecretWithoutQuotesIsNotRepeated() throws IOException {
+        Path file = save("connector.json", "{\n\"ssl.key.password\": hunter2}", UTF_8);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ClientConfigFile.read(file))
+                .withMessageContaining("invalid JSON in line 2")
+                .satisfies(refusal -> {
+                    for (Throwable cause = refusal; cause != null; cause = cause.getCause()) {
+                        assertThat(cause).hasMessageNotContaining("hunter2");
+                    }
+                });
+    }
+
+    @Test
     void variablesAreReadAsComposeReadsThem() throws IOException {
         Path file = save(".env", """
                 # tried%sNO=1

@@ -99,6 +99,7 @@ public record AccessDrift(
 
     /** Copies the steps. */
     public AccessDrift {
+        remedy = Text.printable(remedy);
         steps = List.copyOf(steps);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.internal.text.Text;
 import io.quorate.internal.file.CsvRow;
 import io.quorate.internal.file.CsvTable;
 import io.quorate.internal.file.CsvText;
@@ -184,6 +185,6 @@ public final class OffsetsCsv {
     }
 
     private static IllegalArgumentException invalidFile(Path file, String why) {
-        return new IllegalArgumentException("Could not read offsets from " + file + ": " + why + ".");
+        return new IllegalArgumentException("Could not read offsets from " + file + ": " + Text.printable(why) + ".");
     }
 }

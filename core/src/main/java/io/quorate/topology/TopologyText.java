@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,7 @@ final class TopologyText {
         List<List<String>> columns = racks.entrySet().stream()
                 .map(rack -> {
                     List<String> cells = new ArrayList<>();
-                    cells.add(rack.getKey().equals(NO_RACK) ? NO_RACK : "rack " + rack.getKey());
+                    cells.add(rack.getKey().equals(NO_RACK) ? NO_RACK : "rack " + Text.printable(rack.getKey()));
                     rack.getValue().forEach(node -> cells.add(node.nodeId() + " " + roles(node)));
                     return cells;
                 })
@@ -88,7 +89,7 @@ final class TopologyText {
                 + topology.failureTolerance().describe() + "\n";
         return text
                 + topology.check().stream()
-                        .map(finding -> finding.describe() + "\n")
+                        .map(finding -> Lines.terminated(finding.describe()))
                         .collect(Collectors.joining());
     }
 

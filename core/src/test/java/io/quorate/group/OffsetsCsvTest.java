@@ -240,6 +240,13 @@ class OffsetsCsvTest {
     }
 
     @Test
+    void aRefusalEscapesTheGroupsOfTheFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.csv"), "\"a\n\u001b\",orders,0,7");
+
+        assertThatThrownBy(() -> OffsetsCsv.read(file, "g")).hasMessageContaining("only for [a\\u000a\\u001b]");
+    }
+
+    @Test
     void theGroupWithAnEmptyIdIsExportedFirst() {
         assertThat(OffsetsCsv.of(List.of(plan("g", List.of()), plan("", List.of()))))
                 .isEqualTo("\"\",orders,0,7\ng,orders,0,7\n");

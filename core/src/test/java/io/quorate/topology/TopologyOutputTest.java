@@ -56,4 +56,13 @@ class TopologyOutputTest {
         assertThat(diff.isEmpty()).isFalse();
         assertThat(diff.differences()).extracting(Finding::level).containsOnly(Finding.Level.ERROR);
     }
+
+    @Test
+    void aRackCannotWriteIntoTheGrid() {
+        ClusterTopology topology = ClusterTopology.builder("shop")
+                .node(TopologyNode.combined(1).rack("a\n\u001b[8m").build())
+                .build();
+
+        assertThat(new TopologyText(topology).render()).contains("rack a\\u000a\\u001b[8m").doesNotContain("\u001b");
+    }
 }

@@ -34,9 +34,10 @@ public final class JsonInput {
         } catch (JsonProcessingException e) {
             String line =
                     e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
-            String why = String.valueOf(e.getOriginalMessage());
+            // A word without quotes may be a password. Jackson repeats it, so its exception is not passed on either.
+            String why = String.valueOf(e.getOriginalMessage()).replaceFirst("(?s) '.*?': was expecting", ": was expecting");
             throw new IllegalArgumentException(
-                    "invalid JSON" + line + ": " + (why.contains("Invalid UTF-8") ? TextFile.NOT_UTF_8 : why), e);
+                    "invalid JSON" + line + ": " + (why.contains("Invalid UTF-8") ? TextFile.NOT_UTF_8 : why));
         } catch (CharConversionException e) {
             throw new IllegalArgumentException("invalid JSON: " + TextFile.NOT_UTF_8, e);
         }

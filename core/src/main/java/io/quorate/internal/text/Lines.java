@@ -41,6 +41,14 @@ public final class Lines {
                 + lines.stream().map(line -> next(prefix + line)).collect(Collectors.joining());
     }
 
+    /**
+     * A text that may have several lines of any origin, such as the output of a command. All lines but the first are indented, so that none
+     * can pass for a line of the text around it.
+     */
+    public static String hanging(String text) {
+        return text.lines().collect(joining()).replaceAll("\n(?! )", "\n  ");
+    }
+
     public static Collector<String, ?, String> joining() {
         return Collectors.mapping(Text::printable, joiningBlocks());
     }

@@ -40,6 +40,12 @@ class SavedManifestTest {
     }
 
     @Test
+    void aReplacementCharacterIsValidUtf8() {
+        assertThat(lint("compose.yaml", "# K\uFFFDln\n" + EditedFile.compose().text(), UTF_8).isClean())
+                .isTrue();
+    }
+
+    @Test
     void aKeyBehindAMarkIsLostAndACommentIsHarmless() {
         for (LintReport report : List.of(
                 lint("server.properties", "\uFEFF" + BROKER, UTF_8),

@@ -131,6 +131,7 @@ class HostileNamesTest extends HostileNames {
 
         AccessReport rights = new AccessReport(
                 new AccessState("c", AccessBackup.notAsked(), AccessState.WithoutAcls.DENIED), List.of(right(name)));
+        texts.put("access remedy", right(name).remedy());
         texts.put("access report", rights.describe());
         texts.put("access plan", access(name).describe());
         texts.put("access result", new AccessResult(rights, access(name), List.of(), rights).describe());

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.error.RefusedException;
+import io.quorate.internal.text.Lines;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
@@ -27,7 +28,7 @@ final class RunRefusals {
     static RefusedException afterChange(String operation, String unchanged, List<RunProblem> problems) {
         return new RefusedException(
                 "Cannot " + operation + " (" + unchanged + " was changed): "
-                        + String.join(" ", Repeats.similar(RunProblem.sentencesOf(problems))),
+                        + Lines.hanging(String.join(" ", Repeats.similar(RunProblem.sentencesOf(problems)))),
                 problems);
     }
 

@@ -51,7 +51,7 @@ public final class UpgradeStatus {
         if (!finished) {
             lines.add((outcome.isEmpty() ? "If no process is running it: " : "Next: ") + RunOpening.remedy(journal));
         }
-        return Lines.joinBlocks(lines);
+        return lines.stream().map(Lines::hanging).collect(Lines.joiningBlocks());
     }
 
     private static RunPhase phase(RunJournal journal) {

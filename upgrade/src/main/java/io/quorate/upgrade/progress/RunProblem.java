@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.progress;
 
+import io.quorate.internal.text.Lines;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
 import java.util.List;
@@ -34,7 +35,7 @@ public record RunProblem(
     /** {@return the sentences, joined by spaces} */
     @Override
     public String message() {
-        return String.join(" ", sentences);
+        return Lines.hanging(String.join(" ", sentences));
     }
 
     /** {@return the message} */

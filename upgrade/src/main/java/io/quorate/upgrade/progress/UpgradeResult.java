@@ -117,7 +117,7 @@ public record UpgradeResult(
     public String describe() {
         StringBuilder text = new StringBuilder("Run " + runId + ": " + outcome + " after " + Text.elapsed(duration()));
         Repeats.similar(RunProblem.sentencesOf(problems))
-                .forEach(reason -> text.append("\n- ").append(reason));
+                .forEach(reason -> text.append("\n- ").append(Lines.hanging(reason)));
         warnings().forEach(warning -> text.append(Lines.next("warning: " + warning)));
         timings.forEach(timing -> text.append("\n").append(timing.describe()));
         return text.toString();

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.run;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Lines;
 import io.quorate.problem.HasProblems;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
@@ -22,7 +23,7 @@ public class RunStoppedException extends RuntimeException implements HasProblems
     private boolean isFailedRead;
 
     public RunStoppedException(Outcome outcome, List<RunProblem> problems) {
-        super(outcome + ": " + String.join(" ", RunProblem.sentencesOf(problems)));
+        super(outcome + ": " + Lines.hanging(String.join(" ", RunProblem.sentencesOf(problems))));
         this.outcome = outcome;
         this.problems = List.copyOf(problems);
     }
