@@ -6,8 +6,6 @@ import io.quorate.client.ConfiguredClient;
 import io.quorate.internal.connection.ClientSettings;
 import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.TextFile;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -26,14 +24,8 @@ final class CommandConfig {
     private CommandConfig() {}
 
     static Map<String, Object> read(Path file) {
-        Map<String, Object> settings;
-        try {
-            settings = new HashMap<>(PropertiesEntry.readCommandConfig(file));
-        } catch (IOException e) {
-            throw new UncheckedIOException("Could not read " + file + ": " + TextFile.describeReadFailure(e), e);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
-        }
+        Map<String, Object> settings =
+                new HashMap<>(TextFile.withNameInErrors(file, () -> PropertiesEntry.readCommandConfig(file)));
         if (Collections.disjoint(settings.keySet(), AdminClientConfig.configNames()) && isOfAnApplication(file)) {
             // An application's file would be misread: its security settings would be ignored, and its placeholders have
             // defaults that may name another cluster.

@@ -41,19 +41,10 @@ public final class BackupException extends KafkaOperationException {
     }
 
     static BackupException notRead(Path file, Exception cause) {
-        if (cause instanceof FileSystemException notOpened) {
-            return new BackupException(
-                    file,
-                    kindOf(cause),
-                    "Cannot read the backup " + file + ": " + TextFile.describeReadFailure(notOpened) + ".",
-                    cause);
-        }
-        return new BackupException(
-                file,
-                kindOf(cause),
-                "Cannot read the backup " + file + ": " + cause.getMessage()
-                        + ". Expected a complete, unmodified file written by ClusterBackup.writeTo.",
-                cause);
+        String why = cause instanceof FileSystemException notOpened
+                ? TextFile.describeReadFailure(notOpened)
+                : cause.getMessage() + ". Expected a complete, unmodified file written by ClusterBackup.writeTo";
+        return new BackupException(file, kindOf(cause), "Cannot read the backup " + file + ": " + why + ".", cause);
     }
 
     /** {@return the backup file} */

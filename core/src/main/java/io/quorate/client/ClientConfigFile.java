@@ -2,8 +2,8 @@
 package io.quorate.client;
 
 import io.quorate.client.internal.ApplicationSettings;
-import io.quorate.internal.file.TextFile;
-import java.io.IOException;
+import io.quorate.internal.settings.ApplicationFiles;
+import io.quorate.internal.settings.SettingsFormat;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -65,11 +65,7 @@ public final class ClientConfigFile {
      * @throws IllegalArgumentException if it has an unsupported format, or contains no client settings
      */
     public static ClientConfigFile read(Path file) {
-        try {
-            return fromSettings(file, ApplicationSettings.read(file), Map.of());
-        } catch (IOException e) {
-            throw notRead(file, e);
-        }
+        return fromSettings(file, ApplicationFiles.readAlone(file, Map.of()), Map.of());
     }
 
     /**
@@ -102,11 +98,7 @@ public final class ClientConfigFile {
             // This spelling wins over SPRING_PROFILES_ACTIVE, as an argument on the command line does.
             environment.put("spring.profiles.active", String.join(",", profiles));
         }
-        try {
-            return fromSettings(file, ApplicationSettings.read(file, environment), environment);
-        } catch (IOException e) {
-            throw notRead(file, e);
-        }
+        return fromSettings(file, ApplicationFiles.read(file, environment), environment);
     }
 
     /**
@@ -118,11 +110,7 @@ public final class ClientConfigFile {
      * @throws IllegalArgumentException if it is in another encoding, or a line is not of the form {@code NAME=value}
      */
     public static Map<String, String> readVariables(Path file) {
-        try {
-            return ApplicationSettings.readVariables(file);
-        } catch (IOException e) {
-            throw notRead(file, e);
-        }
+        return SettingsFormat.readVariables(file);
     }
 
     private static ClientConfigFile fromSettings(
@@ -135,10 +123,6 @@ public final class ClientConfigFile {
                     "Could not read " + file + ": " + e.getMessage() + EncodingFindings.describeByteOrderMark(settings),
                     e);
         }
-    }
-
-    private static UncheckedIOException notRead(Path file, IOException cause) {
-        return new UncheckedIOException("Could not read " + file + ": " + TextFile.describeReadFailure(cause), cause);
     }
 
     /**

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.text.Text;
 import io.quorate.internal.file.CsvRow;
 import io.quorate.internal.file.CsvTable;
 import io.quorate.internal.file.CsvText;
+import io.quorate.internal.text.Text;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

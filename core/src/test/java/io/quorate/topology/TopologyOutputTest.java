@@ -63,6 +63,8 @@ class TopologyOutputTest {
                 .node(TopologyNode.combined(1).rack("a\n\u001b[8m").build())
                 .build();
 
-        assertThat(new TopologyText(topology).render()).contains("rack a\\u000a\\u001b[8m").doesNotContain("\u001b");
+        assertThat(new TopologyText(topology).render())
+                .contains("rack a\\u000a\\u001b[8m")
+                .doesNotContain("\u001b");
     }
 }

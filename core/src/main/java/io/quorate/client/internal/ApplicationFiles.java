@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client.internal;
 
+import io.quorate.internal.file.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -18,13 +18,17 @@ import java.util.stream.Stream;
  * active profile. A later file overrides an earlier one, and {@code .properties} overrides YAML (see
  * {@code StandardConfigDataLocationResolver}).
  */
-final class ApplicationFiles {
+public final class ApplicationFiles {
     private static final List<String> EXTENSIONS = List.of("yaml", "yml", "properties");
 
     private ApplicationFiles() {}
 
-    /** Reads a file together with its siblings. A file that is neither YAML nor {@code .properties} is read alone. */
-    static ApplicationSettings read(Path file, Map<String, String> variables) throws IOException {
+    /**
+     * Reads a file together with its siblings. A file that is neither YAML nor {@code .properties} is read alone.
+     *
+     * @param variables the environment, which may select profiles, and resolves placeholders in their names
+     */
+    public static ApplicationSettings read(Path file, Map<String, String> variables) {
         String name = nameOf(file);
         int dot = name.lastIndexOf('.');
         if (!Files.isRegularFile(file) || !EXTENSIONS.contains(name.substring(dot + 1))) {
@@ -38,7 +42,7 @@ final class ApplicationFiles {
             documents.addAll(own);
             failures.addAll(LoadFailure.ofCommonFile(nameOf(common), own));
         }
-        Profiles profiles = withFileNameInErrors(file, () -> new Profiles(documents, variables));
+        Profiles profiles = TextFile.withNameInErrors(file, () -> new Profiles(documents, variables));
         Set<String> profileFiles = new HashSet<>();
         for (String profile : profiles.inOrder()) {
             for (Path ofProfile : filesNamed(base + "-" + profile, file)) {
@@ -50,12 +54,14 @@ final class ApplicationFiles {
         }
         // A file such as application-prod.yml is probably only a part of the configuration itself.
         boolean hasAllFiles = !base.contains("-") && !mayHaveOtherProfileFiles(file, base, profileFiles);
-        return withFileNameInErrors(file, () -> ApplicationSettings.of(documents, profiles, failures, hasAllFiles));
+        return TextFile.withNameInErrors(
+                file, () -> ApplicationSettings.of(documents, profiles, failures, hasAllFiles));
     }
 
-    static ApplicationSettings readAlone(Path file, Map<String, String> variables) throws IOException {
+    /** Reads one file, without the files of its profiles. */
+    public static ApplicationSettings readAlone(Path file, Map<String, String> variables) {
         List<Document> documents = SettingsFormat.documents(file);
-        return withFileNameInErrors(file, () -> ApplicationSettings.ofOneFile(nameOf(file), documents, variables));
+        return TextFile.withNameInErrors(file, () -> ApplicationSettings.ofOneFile(nameOf(file), documents, variables));
     }
 
     private static boolean mayHaveOtherProfileFiles(Path file, String base, Set<String> read) {
@@ -65,14 +71,6 @@ final class ApplicationFiles {
         } catch (IOException | UncheckedIOException _) {
             // A directory may allow its files to be read, but not to be listed.
             return true;
-        }
-    }
-
-    private static <T> T withFileNameInErrors(Path file, Supplier<T> step) {
-        try {
-            return step.get();
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }
     }
 

@@ -2,8 +2,6 @@
 package io.quorate.client.internal;
 
 import io.quorate.internal.file.TextFile;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +12,7 @@ import java.util.Set;
 
 /**
  * The settings in an application's configuration files, with Spring Boot's profiles, order of precedence and relaxed names. The audit of
- * client config files reads them through this class. Immutable.
+ * client config files gets them from {@link ApplicationFiles}. Immutable.
  */
 public final class ApplicationSettings {
     /** The active documents, with the highest precedence first. */
@@ -55,45 +53,6 @@ public final class ApplicationSettings {
 
     static ApplicationSettings ofOneFile(String file, List<Document> documents, Map<String, String> variables) {
         return of(documents, new Profiles(documents, variables), LoadFailure.ofCommonFile(file, documents), false);
-    }
-
-    /**
-     * Reads a file together with its siblings, such as {@code application-prod.yml} if that profile is active.
-     *
-     * @param file the file
-     * @param variables the environment, which may select profiles, and resolves placeholders in their names
-     * @return the settings
-     * @throws IOException if a file cannot be read
-     * @throws IllegalArgumentException if a file is malformed
-     */
-    public static ApplicationSettings read(Path file, Map<String, String> variables) throws IOException {
-        return ApplicationFiles.read(file, variables);
-    }
-
-    /**
-     * Reads one file alone, without profiles.
-     *
-     * @param file the file
-     * @return the settings
-     * @throws IOException if it cannot be read
-     * @throws IllegalArgumentException if it is not in its format
-     */
-    public static ApplicationSettings read(Path file) throws IOException {
-        return ApplicationFiles.readAlone(file, Map.of());
-    }
-
-    /**
-     * Reads a file of environment variables.
-     *
-     * @param file a file with one {@code NAME=value} on each line
-     * @return the values by name
-     * @throws IOException if the file cannot be read
-     * @throws IllegalArgumentException if it is not in UTF-8, or a line has another form
-     */
-    public static Map<String, String> readVariables(Path file) throws IOException {
-        return SettingsFormat.documents(file, _ -> SettingsFormat.VARIABLES)
-                .getFirst()
-                .asWritten();
     }
 
     /**

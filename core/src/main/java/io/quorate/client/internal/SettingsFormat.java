@@ -11,7 +11,6 @@ import io.quorate.internal.jar.OptionalJar;
 import io.quorate.internal.yaml.YamlLoader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,7 +57,7 @@ public enum SettingsFormat {
      *
      * @throws IllegalArgumentException if the extension is that of an unsupported kind of file, such as source code or XML
      */
-    public static SettingsFormat of(Path file) {
+    private static SettingsFormat of(Path file) {
         String name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
         String extension = name.substring(name.lastIndexOf('.') + 1);
         String what = NOT_READ.get(extension);
@@ -74,33 +73,33 @@ public enum SettingsFormat {
         };
     }
 
-    static List<Document> documents(Path file) throws IOException {
-        return documents(file, SettingsFormat::of);
+    static List<Document> documents(Path file) {
+        return TextFile.withNameInErrors(file, () -> of(file).read(file));
     }
 
-    static List<Document> documents(Path file, Function<Path, SettingsFormat> toFormat) throws IOException {
-        try {
-            SettingsFormat format = toFormat.apply(file);
-            byte[] bytes = TextFile.readBytes(file);
-            return switch (format) {
-                case YAML -> {
-                    OptionalJar.SNAKEYAML_ENGINE.require("it is YAML");
-                    yield YamlSettings.read(requireWithinLimits(YamlLoader.decode(bytes)));
-                }
-                case VARIABLES -> document(variables(requireWithinLimits(TextFile.decode(bytes))));
-                case PROPERTIES, JSON -> {
-                    String text = requireWithinLimits(PropertiesEntry.decode(bytes));
-                    String name = String.valueOf(file.getFileName());
-                    yield format == JSON || START_OF_JSON.matcher(text).lookingAt()
-                            ? document(json(bytes))
-                            : properties(text, entries -> new SavedProperties(name, entries));
-                }
-            };
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("Could not read " + file + ": " + TextFile.NOT_UTF_8, e);
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
-        }
+    /** Reads a file of environment variables, whatever its name. */
+    public static Map<String, String> readVariables(Path file) {
+        return TextFile.withNameInErrors(file, () -> VARIABLES.read(file))
+                .getFirst()
+                .asWritten();
+    }
+
+    private List<Document> read(Path file) throws IOException {
+        byte[] bytes = TextFile.readBytes(file);
+        return switch (this) {
+            case YAML -> {
+                OptionalJar.SNAKEYAML_ENGINE.require("it is YAML");
+                yield YamlSettings.read(requireWithinLimits(YamlLoader.decode(bytes)));
+            }
+            case VARIABLES -> variables(requireWithinLimits(TextFile.decode(bytes)));
+            case PROPERTIES, JSON -> {
+                String text = requireWithinLimits(PropertiesEntry.decode(bytes));
+                String name = String.valueOf(file.getFileName());
+                yield this == JSON || START_OF_JSON.matcher(text).lookingAt()
+                        ? json(bytes)
+                        : properties(text, entries -> new SavedProperties(name, entries));
+            }
+        };
     }
 
     static List<Document> properties(String text, Function<List<PropertiesEntry>, SavedProperties> toSaved) {
@@ -116,21 +115,17 @@ public enum SettingsFormat {
         return parsed;
     }
 
-    private static Map<String, String> variables(String text) {
+    private static List<Document> variables(String text) {
         Map<String, String> variables = new LinkedHashMap<>();
         EnvFile.parse(text).forEach(variable -> variables.put(variable.name(), variable.value()));
-        return variables;
+        variables.keySet().forEach(new SettingsLimits()::count);
+        return List.of(new Document(variables));
     }
 
-    private static List<Document> document(Map<String, String> settings) {
-        settings.keySet().forEach(new SettingsLimits()::count);
-        return List.of(new Document(settings));
-    }
-
-    private static Map<String, String> json(byte[] file) throws IOException {
+    private static List<Document> json(byte[] file) throws IOException {
         Map<String, String> settings = new LinkedHashMap<>();
         flatten("", JsonInput.read(new ByteArrayInputStream(file), Map.of()).value(), settings, new SettingsLimits());
-        return settings;
+        return List.of(new Document(settings));
     }
 
     private static void flatten(

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.internal.config.Redaction;
 import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.TextFile;
 import io.quorate.internal.jar.OptionalJar;
+import io.quorate.internal.yaml.YamlLoader;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Checks Compose files, Kubernetes manifests, Strimzi resources, {@code server.properties} and {@code .env} files, and
@@ -78,9 +80,6 @@ import java.util.function.Predicate;
  * </ul>
  */
 public final class ManifestLint {
-    /** What decoders substitute for bytes that are invalid in the file's encoding. */
-    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
-
     private static final List<Rules> RULES = List.of(
             new NodeIdentityRules(),
             new ClusterIdRules(),
@@ -112,15 +111,17 @@ public final class ManifestLint {
     private ManifestLint() {}
 
     /**
-     * Checks the texts of deployment files. A text does not show how its file was saved, so any setting of a properties file with a
-     * character outside ASCII gets a warning; {@link #lintBytes} knows better.
+     * Checks the texts of deployment files, as {@link #lintBytes} checks files that are saved in UTF-8. So a property with a character
+     * outside ASCII gets a warning.
      *
      * @param files all files of one cluster, or of several
      * @return the report, even if some files cannot be read
      * @throws IllegalStateException if a file is YAML or JSON, and the optional {@code snakeyaml-engine} is not on the class path
      */
     public static LintReport lint(List<ManifestFile> files) {
-        return lint(files, entry -> entry.text().chars().anyMatch(character -> character > 0x7F), new Manifests());
+        Map<String, byte[]> saved = new LinkedHashMap<>();
+        files.forEach(file -> saved.put(file.name(), file.content().getBytes(UTF_8)));
+        return lintBytes(saved);
     }
 
     /**
@@ -133,44 +134,35 @@ public final class ManifestLint {
      */
     public static LintReport lintBytes(Map<String, byte[]> files) {
         Manifests found = new Manifests();
-        List<ManifestFile> decoded = new ArrayList<>();
-        files.forEach((name, bytes) -> {
-            try {
-                decoded.add(new ManifestFile(name, ManifestFormat.decode(name, bytes)));
-            } catch (CharacterCodingException _) {
-                found.reportNotRead(new Place(name, 1), TextFile.NOT_UTF_8);
-            }
-        });
-        return lint(decoded, PropertiesEntry::wasSavedInAnotherEncoding, found);
-    }
-
-    private static LintReport lint(List<ManifestFile> files, Predicate<PropertiesEntry> isMisread, Manifests found) {
         Map<String, List<LintedSetting>> texts = new LinkedHashMap<>();
         Map<String, List<Yaml>> documents = new LinkedHashMap<>();
-        for (ManifestFile file : files) {
+        files.forEach((name, bytes) -> {
+            Function<Integer, Place> places = line -> new Place(name, line);
             try {
-                String name = file.name();
-                String text = TextFile.withoutByteOrderMark(file.content());
-                UnreadableFile.ifRefused(1, () -> TextFile.requireWithinLimits(text));
-                Function<Integer, Place> places = line -> new Place(name, line);
                 switch (ManifestFormat.of(name)) {
                     case YAML -> {
                         OptionalJar.SNAKEYAML_ENGINE.require("Cannot check " + name);
-                        documents.put(name, YamlReader.read(name, text));
-                        checkEncoding(file, found);
+                        documents.put(name, YamlReader.read(name, requireWithinLimits(YamlLoader.decode(bytes))));
                     }
-                    // Kafka does not drop a byte order mark.
                     case PROPERTIES ->
-                        texts.put(name, SettingsFileParser.read(file.content(), isMisread, places, found));
-                    case ENV -> texts.put(name, SettingsFileParser.readEnvFile(text, places));
+                        texts.put(
+                                name,
+                                SettingsFileParser.read(
+                                        requireWithinLimits(PropertiesEntry.decode(bytes)), places, found));
+                    case ENV ->
+                        texts.put(
+                                name,
+                                SettingsFileParser.readEnvFile(requireWithinLimits(TextFile.decode(bytes)), places));
                     case UNKNOWN ->
                         throw new UnreadableFile(
                                 1, "unknown file type: expected .yaml, .yml, .json, .properties or .env");
                 }
+            } catch (CharacterCodingException _) {
+                found.reportNotRead(places.apply(1), TextFile.NOT_UTF_8);
             } catch (UnreadableFile e) {
-                found.reportNotRead(new Place(file.name(), e.line()), e.reason());
+                found.reportNotRead(places.apply(e.line()), e.reason());
             }
-        }
+        });
         try {
             new ManifestReader(found, texts, documents).read();
         } catch (ExpansionLimit.TooLarge e) {
@@ -215,16 +207,8 @@ public final class ManifestLint {
         return sink.all();
     }
 
-    /** Reports a YAML or JSON file with invalid UTF-8. Docker Compose and kubectl reject it, even if the bytes are in a comment. */
-    private static void checkEncoding(ManifestFile file, Manifests found) {
-        int lost = file.content().indexOf(REPLACEMENT_CHARACTER);
-        if (lost >= 0) {
-            int line = (int) file.content().substring(0, lost).lines().count();
-            found.reportNotRead(
-                    new Place(file.name(), Math.max(1, line)),
-                    "this line is not valid UTF-8 (it may be Windows-1252 or ISO-8859-1): Docker Compose and"
-                            + " kubectl reject the file. Save it as UTF-8");
-        }
+    private static String requireWithinLimits(String text) {
+        return UnreadableFile.ifRefused(1, () -> TextFile.requireWithinLimits(text));
     }
 
     /** Many rules quote a value that they cannot understand, which is just when a secret may have slipped into it. */

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Parses properties files and env files for {@link ManifestLint}, and values of ConfigMaps for {@link KubernetesReader}. Each setting keeps
@@ -37,11 +36,8 @@ final class SettingsFileParser {
     /**
      * Parses a properties file entry by entry with {@code Properties.load}. Unlike that method, it strips whitespace from the end of a
      * value, and returns every occurrence of a repeated key. In a broker's file, it reports what Kafka does not get as it was typed.
-     *
-     * @param isMisread whether Kafka gets other characters for an entry
      */
-    static List<LintedSetting> read(
-            String text, Predicate<PropertiesEntry> isMisread, Function<Integer, Place> places, Manifests found) {
+    static List<LintedSetting> read(String text, Function<Integer, Place> places, Manifests found) {
         List<LintedSetting> settings = new ArrayList<>();
         List<LintFinding> misread = new ArrayList<>();
         for (PropertiesEntry entry : PropertiesEntry.split(text)) {
@@ -55,7 +51,7 @@ final class SettingsFileParser {
                 misread.add(finding(Severity.ERROR, place, Misreading.BYTE_ORDER_MARK));
                 continue;
             }
-            if (isMisread.test(entry)) {
+            if (entry.wasSavedInAnotherEncoding()) {
                 misread.add(finding(Severity.WARNING, place, Misreading.AS_ISO_8859_1));
             }
             parsed.forEach((key, value) -> settings.add(LintedSetting.of(key, value.stripTrailing(), place)));
@@ -82,7 +78,7 @@ final class SettingsFileParser {
         try {
             String mounted =
                     PropertiesEntry.asMounted(UnreadableFile.ifRefused(0, () -> TextFile.requireWithinLimits(text)));
-            return read(mounted, PropertiesEntry::wasSavedInAnotherEncoding, places, found);
+            return read(mounted, places, found);
         } catch (UnreadableFile e) {
             found.reportNotRead(places.apply(e.line()), e.reason());
             return List.of();

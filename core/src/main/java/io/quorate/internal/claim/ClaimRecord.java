@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.claim;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import io.quorate.cluster.Claim;
+import io.quorate.internal.document.JsonInput;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
@@ -27,8 +26,6 @@ public record ClaimRecord(Claim claim, Duration expiry, long token) {
     /** Stands for the token in a claim's first record, whose offset is not known until it has been written. */
     static final long NO_TOKEN_YET = -1;
 
-    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
-
     String toJson() {
         return JsonWriter.line(JsonObject.of("nodes", claim.nodes())
                 .put("role", claim.role())
@@ -44,8 +41,8 @@ public record ClaimRecord(Claim claim, Duration expiry, long token) {
      * @param tokenIfFirst the token to use if the record is the first of its claim, and so states none
      */
     static ClaimRecord parse(String id, ConsumerRecord<String, String> record, long tokenIfFirst) {
-        try (JsonParser parser = JSON.createParser(record.value())) {
-            JsonTree json = JsonTree.parse(parser);
+        try {
+            JsonTree json = JsonInput.parse(record.value());
             Duration expiry = Duration.ofMillis(json.get("expiryMs").number());
             Claim claim = Claim.on(
                             Set.copyOf(json.get("nodes").list(JsonTree::integer)),

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Reads the JSON that users supply, and words Jackson's errors for them. Jackson decodes UTF-8 and UTF-16, and drops a byte order mark. */
+/** Reads JSON, and words Jackson's errors for the files of users. Jackson decodes UTF-8 and UTF-16, and drops a byte order mark. */
 public final class JsonInput {
     private static final JsonFactory JSON = JsonTree.parserFactoryBuilder()
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
@@ -35,7 +35,8 @@ public final class JsonInput {
             String line =
                     e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
             // A word without quotes may be a password. Jackson repeats it, so its exception is not passed on either.
-            String why = String.valueOf(e.getOriginalMessage()).replaceFirst("(?s) '.*?': was expecting", ": was expecting");
+            String why =
+                    String.valueOf(e.getOriginalMessage()).replaceFirst("(?s) '.*?': was expecting", ": was expecting");
             throw new IllegalArgumentException(
                     "invalid JSON" + line + ": " + (why.contains("Invalid UTF-8") ? TextFile.NOT_UTF_8 : why));
         } catch (CharConversionException e) {
@@ -55,6 +56,13 @@ public final class JsonInput {
             return convert.apply(read(new ByteArrayInputStream(TextFile.readBytes(file)), translators));
         } catch (CharConversionException | IllegalArgumentException e) {
             throw new IllegalArgumentException(file + ": " + e.getMessage() + ". Expected " + example, e);
+        }
+    }
+
+    /** Parses a record that Quorate has stored, and throws as {@link JsonTree#parse(JsonParser, Map)} does. */
+    public static JsonTree parse(String text) throws IOException {
+        try (JsonParser json = JSON.createParser(text)) {
+            return JsonTree.parse(json, Map.of());
         }
     }
 

@@ -29,21 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record JsonTree(String path, @Nullable Object value) {
     /**
-     * Reads the whole document.
-     *
-     * @throws IllegalArgumentException if it has a field twice, has more after its end, or is too large or too deep
-     * @throws IOException if it is not JSON, or cannot be read
-     */
-    public static JsonTree parse(JsonParser json) throws IOException {
-        return parse(json, Map.of());
-    }
-
-    /**
      * Reads a document of any size, by replacing each value that has a translator with the translator's result as soon as the value has
      * been read. {@link #valueAs} returns such a result. If a translator throws an {@code IllegalArgumentException}, reading goes on,
      * and asking for that value throws the exception or, below the top level, the first one of the document.
      *
      * @param translators by path, such as {@code topics.content.*} for each field or {@code acls.content.[]} for each element
+     * @throws IllegalArgumentException if the document has a field twice, has more after its end, or is too large or too deep
+     * @throws IOException if it is not JSON, or cannot be read
      */
     public static JsonTree parse(JsonParser json, Map<String, Function<JsonTree, ?>> translators) throws IOException {
         return new JsonTree("", new JsonReader(json, translators).readDocument());

@@ -37,8 +37,7 @@ public final class EnvFile {
         Matcher entry = ENTRY.matcher(text);
         for (int line = 1, start = 0; start < text.length(); start = entry.end()) {
             if (!entry.region(start, text.length()).lookingAt()) {
-                throw new IllegalArgumentException("line " + line + " is not of the form NAME=value"
-                        + (text.indexOf(0) < 0 ? "" : ", and " + TextFile.NOT_UTF_8));
+                throw new IllegalArgumentException("line " + line + " is not of the form NAME=value");
             }
             String value = valueOf(entry);
             if (value != null) {

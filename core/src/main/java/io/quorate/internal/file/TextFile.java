@@ -7,6 +7,7 @@ import io.quorate.internal.yaml.YamlLimits;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
@@ -28,6 +29,30 @@ public final class TextFile {
     private static final int MAX_LINES = 400_000;
 
     private TextFile() {}
+
+    /** A step that reads a file, or interprets its content. */
+    public interface Reading<T> {
+        T get() throws IOException;
+    }
+
+    /**
+     * Runs a step, and puts the name of the file into its failure.
+     *
+     * @throws IllegalArgumentException if the content is refused, or needs a jar that is missing
+     * @throws UncheckedIOException if the file cannot be read
+     */
+    public static <T> T withNameInErrors(Path file, Reading<T> step) {
+        String prefix = "Could not read " + file + ": ";
+        try {
+            return step.get();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException(prefix + NOT_UTF_8, e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(prefix + describeReadFailure(e), e);
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new IllegalArgumentException(prefix + e.getMessage(), e);
+        }
+    }
 
     /** Returns the text of a settings file or a manifest, or throws an {@code IllegalArgumentException} that names the limit it exceeds. */
     public static String requireWithinLimits(String text) {
@@ -51,10 +76,13 @@ public final class TextFile {
         }
     }
 
-    /** Decodes UTF-8, and drops a byte order mark. */
+    /** Decodes UTF-8, and drops a byte order mark. It refuses zero bytes, which no text has, but UTF-16 without a mark does. */
     public static String decode(byte[] bytes) throws CharacterCodingException {
-        return withoutByteOrderMark(
-                UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+        String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        if (text.indexOf(0) >= 0) {
+            throw new CharacterCodingException();
+        }
+        return withoutByteOrderMark(text);
     }
 
     public static String withoutByteOrderMark(String text) {

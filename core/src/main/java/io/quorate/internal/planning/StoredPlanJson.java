@@ -6,9 +6,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.internal.document.JsonReader;
 import io.quorate.internal.document.JsonTree;
+import io.quorate.internal.file.TextFile;
 import io.quorate.internal.text.Text;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
@@ -215,9 +215,7 @@ public final class StoredPlanJson {
 
     /** Opens a new parser at the start of the text, after the byte order mark if there is one. */
     JsonParser newParser() throws IOException {
-        StringReader text = new StringReader(json);
-        var _ = text.skip(json.startsWith("\uFEFF") ? 1 : 0);
-        return PARSER_FACTORY.createParser(text);
+        return PARSER_FACTORY.createParser(TextFile.withoutByteOrderMark(json));
     }
 
     /**

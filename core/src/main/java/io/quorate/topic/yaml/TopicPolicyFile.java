@@ -114,12 +114,6 @@ public final class TopicPolicyFile {
 
     static PolicyFileMerge.ParsedFile readAll(Path file) {
         try {
-            if (Files.size(file) > MAX_FILE_SIZE) {
-                throw new TopicPolicyFileException(
-                        file.toString(),
-                        List.of(file + ": has " + Files.size(file) + " bytes, at most " + MAX_FILE_SIZE + " are read"),
-                        null);
-            }
             byte[] bytes = TextFile.readBytes(file);
             OptionalJar.SNAKEYAML_ENGINE.require("Cannot read " + file);
             return parseAll(YamlLoader.decode(bytes), file.toString());

@@ -41,7 +41,8 @@ class SavedManifestTest {
 
     @Test
     void aReplacementCharacterIsValidUtf8() {
-        assertThat(lint("compose.yaml", "# K\uFFFDln\n" + EditedFile.compose().text(), UTF_8).isClean())
+        assertThat(lint("compose.yaml", "# K\uFFFDln\n" + EditedFile.compose().text(), UTF_8)
+                        .isClean())
                 .isTrue();
     }
 

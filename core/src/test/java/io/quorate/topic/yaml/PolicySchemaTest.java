@@ -216,7 +216,7 @@ class PolicySchemaTest {
 
     private static JsonTree parse(String text) {
         try (JsonParser json = new JsonFactory().createParser(text)) {
-            return JsonTree.parse(json);
+            return JsonTree.parse(json, Map.of());
         } catch (IOException e) {
             throw new AssertionError(e);
         }

@@ -121,9 +121,6 @@ final class Onboard implements Callable<Integer> {
             if (lines.size() != 1 || lines.getFirst().isBlank()) {
                 throw Runbooks.bad(spec, "--password-file must have exactly one line, with the password");
             }
-            if (lines.getFirst().indexOf(0) >= 0) {
-                throw new CharacterCodingException(); // UTF-16 without a byte order mark
-            }
             return lines.getFirst();
         } catch (CharacterCodingException _) {
             throw Runbooks.bad(spec, "--password-file could not be read: " + TextFile.NOT_UTF_8);

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import io.quorate.error.JournalException;
+import io.quorate.internal.document.JsonInput;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
@@ -22,7 +21,6 @@ import org.apache.kafka.common.config.ConfigResource;
  * {@link FileJournal} and {@link TopicJournal}.
  */
 final class JournalJson {
-    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
 
     private static final String PLAN_BEGUN = "plan-begun";
     private static final String PLANNED_MOVES = "planned-moves";
@@ -106,8 +104,8 @@ final class JournalJson {
      * @throws JournalException if the text is not a valid record, or is of a kind that this version does not know
      */
     static JournalRecord read(String text, String where) {
-        try (JsonParser json = JSON.createParser(text)) {
-            return record(JsonTree.parse(json), where);
+        try {
+            return record(JsonInput.parse(text), where);
         } catch (IOException | IllegalArgumentException | DateTimeException | ArithmeticException e) {
             throw new JournalException(
                     "Could not read the journal: " + where + " is corrupt: " + e.getMessage()

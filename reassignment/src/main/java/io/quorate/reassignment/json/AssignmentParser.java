@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Parses one JSON document of {@code kafka-reassign-partitions} as a stream. A structural error throws at once, with its line and column.
  * Invalid values are collected, so that all of them are reported together. Used by {@link GeneratedAssignments}.
  */
-final class AssignmentParser implements AutoCloseable {
+final class AssignmentParser {
     private static final JsonFactory JSON = JsonTree.parserFactoryBuilder()
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .build();
@@ -253,10 +253,5 @@ final class AssignmentParser implements AutoCloseable {
         String text = "line " + (linesBefore + at.getLineNr()) + ", column " + at.getColumnNr() + ": " + what
                 + ". Expected " + SHAPE;
         return new ReassignmentJsonException(text, cause);
-    }
-
-    @Override
-    public void close() throws IOException {
-        json.close();
     }
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.journal;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import io.quorate.error.JournalException;
+import io.quorate.internal.document.JsonInput;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
@@ -18,7 +17,6 @@ import java.time.Instant;
  * @param record the content
  */
 record RecordLine(long sequence, long token, UpgradeRecord record) {
-    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
 
     String write() {
         return JsonWriter.line(JsonObject.of("seq", String.valueOf(sequence))
@@ -30,8 +28,8 @@ record RecordLine(long sequence, long token, UpgradeRecord record) {
 
     /** Reads the text of a line; {@code where} names it in messages. */
     static RecordLine read(String text, String where) {
-        try (JsonParser json = JSON.createParser(text)) {
-            JsonTree fields = JsonTree.parse(json);
+        try {
+            JsonTree fields = JsonInput.parse(text);
             return new RecordLine(
                     fields.get("seq").parse(Long::parseLong, "a number"),
                     fields.get("token").parse(Long::parseLong, "a number"),

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.problem.Subject;
-import io.quorate.problem.Problem;
-import io.quorate.upgrade.progress.RunProblem;
-import java.util.Optional;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.architecture.HostileNames;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
+import io.quorate.upgrade.progress.RunProblem;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class HostileNamesTest extends HostileNames {
     /** A sentence may quote the output of a command, so it keeps its lines. */

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -69,13 +68,7 @@ final class KeptSecrets {
     static String restore(String kept, String current) {
         Map<String, String> hidden = new TreeMap<>(PropertiesLines.settings(kept));
         hidden.values().removeIf(value -> !value.equals(Secrets.HIDDEN));
-        Map<String, String> now = new TreeMap<>(PropertiesLines.settings(current));
-        now.keySet().retainAll(hidden.keySet());
         // A hidden secret that the current file lacks cannot be restored, so its line is removed.
-        Set<String> removed = new TreeSet<>(hidden.keySet());
-        removed.removeAll(now.keySet());
-        return hidden.isEmpty()
-                ? kept
-                : PropertiesLines.apply(new ConfigChange(new TreeMap<>(now), new TreeSet<>(removed)), kept);
+        return hidden.isEmpty() ? kept : PropertiesLines.restore(hidden.keySet(), current, kept);
     }
 }
