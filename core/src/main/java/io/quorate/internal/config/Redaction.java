@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.config;
 
+import io.quorate.internal.text.Lines;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -9,6 +11,7 @@ import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.types.Password;
 
 /**
@@ -41,11 +44,16 @@ public final class Redaction {
                 minLength);
     }
 
-    /** Hides each value of at least {@code minLength} characters. The longest goes first, because it may contain another. */
+    /**
+     * Hides each value of at least {@code minLength} characters, also where the text has escaped or indented its lines. The longest goes
+     * first, because it may contain another.
+     */
     public static String hideValues(String text, Collection<String> values, int minLength) {
         return values.stream()
                 .map(String::strip)
                 .filter(value -> value.length() >= minLength)
+                .flatMap(value -> Stream.of(value, Text.printable(value), Lines.hanging(value))
+                        .distinct())
                 .sorted(Comparator.comparingInt(String::length).reversed())
                 .reduce(text, (clean, value) -> clean.replace(value, Password.HIDDEN));
     }
