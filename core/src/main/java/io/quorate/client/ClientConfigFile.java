@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.client.internal.ApplicationFiles;
 import io.quorate.client.internal.ApplicationSettings;
-import io.quorate.internal.settings.ApplicationFiles;
-import io.quorate.internal.settings.SettingsFormat;
+import io.quorate.client.internal.SettingsFormat;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

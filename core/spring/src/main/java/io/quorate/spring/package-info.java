@@ -22,7 +22,8 @@
  * topics. Until a {@code background} check passes, the topics of {@code NewTopic} beans are not created.
  *
  * <p><b>Several {@code KafkaAdmin} beans.</b> A {@code NewTopic} bean belongs to those that create it, or else to the primary one. A lazy,
- * prototype or scoped {@code KafkaAdmin} is used only if you declare something for it under {@code quorate}. No {@code KafkaAdmin} of the
+ * prototype or scoped {@code KafkaAdmin} is used only if you declare something for it under {@code quorate}, or inject the
+ * {@code HealthMonitor}. No {@code KafkaAdmin} of the
  * cluster gets a bean that contradicts {@code quorate.topics} or would add forbidden partitions, even in a later {@code initialize()}; the
  * check makes the bean's allowed changes itself. A {@code KafkaAdmin} that is a proxy, makes its own client or has {@code autoCreate} off
  * belongs to the cluster only if it shares a bootstrap address.
