@@ -23,10 +23,10 @@
     <property name="format" value="\b(?:String\.join|joining)\(\s*(?:&quot;\\n|System\.lineSeparator)"/>
     <property name="message" value="A name in these lines could add a line or control a terminal. Join text for people with Lines."/>
   </module>
-  <!-- These write files or stored values, not text for people. The testkit shares no code with the library, and its users choose all names. -->
+  <!-- These write or parse files or stored values, not text for people. The testkit shares no code with the library, and its users choose all names. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="joinedLines"/>
-    <property name="files" value="[\\/](io[\\/]quorate[\\/](testkit|deploy)[\\/].*|Lines|BatchText|CommandRunner|CorrectedMigration|LaterConsent|PropertiesLines)\.java"/>
+    <property name="files" value="[\\/](io[\\/]quorate[\\/](testkit|deploy)[\\/].*|Lines|BatchText|CommandRunner|CorrectedMigration|EnvFile|LaterConsent|PropertiesEntry|PropertiesLines)\.java"/>
   </module>
   <module name="SuppressionSingleFilter">
     <property name="checks" value="Javadoc|RecordComponentNumber"/>
