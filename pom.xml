@@ -552,7 +552,7 @@
               </group>
               <group>
                 <title>Advanced</title>
-                <packages>io.quorate.observe:io.quorate.upgrade.observe:io.quorate.upgrade.state:io.quorate.upgrade.version:io.quorate.upgrade.migration.observe:io.quorate.upgrade.migration.state:io.quorate.testkit.link:io.quorate.testkit.time</packages>
+                <packages>io.quorate.observe:io.quorate.upgrade.observe:io.quorate.upgrade.state:io.quorate.upgrade.version:io.quorate.upgrade.migration.state:io.quorate.testkit.link:io.quorate.testkit.time</packages>
               </group>
             </groups>
           </configuration>
