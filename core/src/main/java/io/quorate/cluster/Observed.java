@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
-import io.quorate.error.ClusterReadException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

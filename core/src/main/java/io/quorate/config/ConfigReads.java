@@ -2,11 +2,11 @@
 package io.quorate.config;
 
 import io.quorate.cluster.Broker;
+import io.quorate.cluster.ClusterReadException;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
-import io.quorate.error.ClusterReadException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.EditEvidenceReader;

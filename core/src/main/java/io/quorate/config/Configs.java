@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.error.ClusterReadException;
+import io.quorate.cluster.ClusterReadException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.RequiredReads;

@@ -164,7 +164,7 @@ public final class ConsumerGroups {
      *
      * @param groupId the group id
      * @return the table, followed by a line for each failed read, such as the lookup of the log end offset of an offline partition
-     * @throws io.quorate.error.ClusterReadException if the group does not exist, or if the group or its committed offsets could not be read
+     * @throws io.quorate.cluster.ClusterReadException if the group does not exist, or if the group or its committed offsets could not be read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public String describeTableOrThrow(String groupId) {

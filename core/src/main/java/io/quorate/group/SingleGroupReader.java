@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.cluster.ClusterReadException;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.error.ClusterReadException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.context.FeatureContext;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.cluster.ClusterReadException;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Configs;
-import io.quorate.error.ClusterReadException;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.observe.Live;
 import io.quorate.problem.Problem;

@@ -4,9 +4,9 @@ package io.quorate.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cluster.ClusterReadException;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.error.ClusterReadException;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminErrors;

@@ -104,7 +104,7 @@ public final class AccessOperations {
      * @param filter selects the ACLs; with {@code PatternType.MATCH}, it selects all ACLs that apply to a name, including prefixed and
      *     wildcard ACLs
      * @return the ACLs, sorted by their text
-     * @throws io.quorate.error.ClusterReadException if they could not be read, for example because the cluster has no authorizer
+     * @throws io.quorate.cluster.ClusterReadException if they could not be read, for example because the cluster has no authorizer
      */
     public List<AclBinding> listAcls(AclBindingFilter filter) {
         if (filter.isUnknown()) {
@@ -198,7 +198,7 @@ public final class AccessOperations {
      * Lists the SCRAM users, by the names with which they log in. Changes nothing.
      *
      * @return the mechanisms and their iteration counts, by user name
-     * @throws io.quorate.error.ClusterReadException if they could not be read
+     * @throws io.quorate.cluster.ClusterReadException if they could not be read
      */
     public SortedMap<String, List<ScramCredentialInfo>> listUsers() {
         return RequiredReads.orThrow("SCRAM users", passwords()::users);

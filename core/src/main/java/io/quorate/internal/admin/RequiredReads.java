@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
-import io.quorate.error.ClusterReadException;
+import io.quorate.cluster.ClusterReadException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 

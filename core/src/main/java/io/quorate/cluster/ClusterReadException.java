@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.error;
+package io.quorate.cluster;
 
-import io.quorate.cluster.Gap;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
