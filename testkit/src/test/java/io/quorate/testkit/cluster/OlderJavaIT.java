@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorate.testkit.cluster.internal.jvm.NodeJava;
+import io.quorate.testkit.cluster.internal.spec.NodeJava;
 import io.quorate.testkit.distribution.KafkaRelease;
 import io.quorate.testkit.security.Security;
 import java.nio.file.Path;

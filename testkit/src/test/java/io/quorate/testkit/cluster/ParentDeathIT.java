@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.Alone;
 import io.quorate.testkit.cluster.internal.AbandonedFiles;
-import io.quorate.testkit.cluster.internal.jvm.NodeJava;
+import io.quorate.testkit.cluster.internal.spec.NodeJava;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Target;
 import java.io.BufferedReader;

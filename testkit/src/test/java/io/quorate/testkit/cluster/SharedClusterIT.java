@@ -4,8 +4,8 @@ package io.quorate.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.testkit.cluster.internal.jvm.NodeJava;
 import io.quorate.testkit.cluster.internal.shared.SharedClusters;
+import io.quorate.testkit.cluster.internal.spec.NodeJava;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Target;
 import io.quorate.testkit.internal.FileDeletion;

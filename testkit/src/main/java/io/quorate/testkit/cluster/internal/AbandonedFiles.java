@@ -3,7 +3,6 @@ package io.quorate.testkit.cluster.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.testkit.cluster.internal.jvm.SharedLife;
 import io.quorate.testkit.internal.FileDeletion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,9 +19,11 @@ import org.slf4j.LoggerFactory;
  * {@link ClusterFiles}.
  */
 public final class AbandonedFiles {
+    /** The file in a cluster's directory that names the owning process. The directory counts as abandoned once that process has exited. */
+    public static final String OWNER = "owner";
+
     private static final Logger LOGGER = LoggerFactory.getLogger(AbandonedFiles.class);
     private static final String PREFIX = "quorate-cluster-";
-    private static final String OWNER = SharedLife.OWNER;
 
     private static final AtomicBoolean CLEANUP_STARTED = new AtomicBoolean();
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster.internal.jvm;
 
+import io.quorate.testkit.cluster.internal.spec.NodeJava;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import java.io.File;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.quorate.testkit.cluster.internal.jvm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.testkit.cluster.internal.AbandonedFiles;
 import io.quorate.testkit.internal.FileDeletion;
 import io.quorate.testkit.time.Time;
 import java.io.IOException;
@@ -32,9 +33,6 @@ public final class SharedLife implements Runnable {
     /** Starts the line of the state file with the time at which an unused cluster expires, in epoch milliseconds. */
     public static final String FREE_UNTIL = "free.until=";
 
-    /** The file in a cluster's directory that names the owning process. The directory counts as abandoned once that process has exited. */
-    public static final String OWNER = "owner";
-
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Time time = Time.system();
@@ -58,7 +56,7 @@ public final class SharedLife implements Runnable {
             Thread.currentThread().interrupt(); // not expected; halt, as nothing would watch the node any more
         }
         // Each node deletes what it can, because the others may still be writing.
-        FileDeletion.tryDelete(clusterDirectory, clusterDirectory.resolve(OWNER));
+        FileDeletion.tryDelete(clusterDirectory, clusterDirectory.resolve(AbandonedFiles.OWNER));
         Runtime.getRuntime().halt(129);
     }
 

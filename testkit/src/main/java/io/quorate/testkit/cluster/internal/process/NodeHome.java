@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster.internal.process;
 
-import io.quorate.testkit.cluster.internal.shared.SharedState;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

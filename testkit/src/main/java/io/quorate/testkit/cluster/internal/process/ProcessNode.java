@@ -15,7 +15,6 @@ import io.quorate.testkit.cluster.internal.jvm.NodeJvm;
 import io.quorate.testkit.cluster.internal.jvm.NodeMain;
 import io.quorate.testkit.cluster.internal.jvm.NodeProcess;
 import io.quorate.testkit.cluster.internal.jvm.PausedProcess;
-import io.quorate.testkit.cluster.internal.shared.SharedState;
 import io.quorate.testkit.cluster.internal.spec.NodePorts;
 import io.quorate.testkit.cluster.internal.spec.NodeProperties;
 import io.quorate.testkit.cluster.internal.storage.StorageLayout;

@@ -4,7 +4,6 @@ package io.quorate.testkit.cluster.internal.process;
 import io.quorate.testkit.cluster.internal.jvm.ClassData;
 import io.quorate.testkit.cluster.internal.jvm.NodeJvm;
 import io.quorate.testkit.cluster.internal.jvm.SharedLife;
-import io.quorate.testkit.cluster.internal.shared.SharedLease;
 import io.quorate.testkit.cluster.internal.spec.Wiring;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.internal.QuorateCache;

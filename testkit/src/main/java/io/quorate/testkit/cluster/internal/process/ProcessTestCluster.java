@@ -9,8 +9,6 @@ import io.quorate.testkit.cluster.internal.LostBootstrap;
 import io.quorate.testkit.cluster.internal.ManagedCluster;
 import io.quorate.testkit.cluster.internal.Membership;
 import io.quorate.testkit.cluster.internal.OpenClusters;
-import io.quorate.testkit.cluster.internal.shared.SharedLease;
-import io.quorate.testkit.cluster.internal.shared.SharedState;
 import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
 import io.quorate.testkit.cluster.internal.spec.MetadataStore;
 import io.quorate.testkit.cluster.internal.spec.NodeProperties;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The back end whose nodes are child processes. Internal: it changes without notice. */
+/** The back end whose nodes are child processes, with the lease and the state of a shared cluster. Internal: it changes without notice. */
 @NullMarked
 package io.quorate.testkit.cluster.internal.process;
 

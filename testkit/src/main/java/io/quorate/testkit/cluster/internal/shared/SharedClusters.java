@@ -7,6 +7,8 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.internal.PropertiesFile;
 import io.quorate.testkit.cluster.internal.process.ProcessSettings;
 import io.quorate.testkit.cluster.internal.process.ProcessTestCluster;
+import io.quorate.testkit.cluster.internal.process.SharedLease;
+import io.quorate.testkit.cluster.internal.process.SharedState;
 import io.quorate.testkit.cluster.internal.spec.ClusterSpec;
 import io.quorate.testkit.cluster.internal.spec.MetadataStore;
 import io.quorate.testkit.cluster.internal.spec.Wiring;

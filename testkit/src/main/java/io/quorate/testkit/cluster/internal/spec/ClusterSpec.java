@@ -4,7 +4,6 @@ package io.quorate.testkit.cluster.internal.spec;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.Quorum;
 import io.quorate.testkit.cluster.Timeouts;
-import io.quorate.testkit.cluster.internal.jvm.NodeJava;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.distribution.KafkaRelease;
 import io.quorate.testkit.security.Security;

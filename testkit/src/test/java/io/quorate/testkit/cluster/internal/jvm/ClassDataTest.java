@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.cluster.TestClusterException;
+import io.quorate.testkit.cluster.internal.spec.NodeJava;
 import io.quorate.testkit.cluster.internal.spec.Wiring;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.internal.QuorateCache;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.testkit.cluster.internal.Await;
+import io.quorate.testkit.cluster.internal.spec.NodeJava;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.time.Time;
 import java.io.IOException;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.cluster.internal.shared;
+package io.quorate.testkit.cluster.internal.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -52,7 +52,7 @@ public final class SharedLease {
     }
 
     /** Lists the state files of the clusters with this fingerprint, whether in use or not. */
-    static List<Path> listStateFiles(QuorateCache cache, String fingerprint) {
+    public static List<Path> listStateFiles(QuorateCache cache, String fingerprint) {
         List<Path> known = new ArrayList<>();
         try (DirectoryStream<Path> states =
                 Files.newDirectoryStream(cache.directory("shared"), fingerprint + "-*.state")) {
@@ -64,7 +64,7 @@ public final class SharedLease {
     }
 
     /** Creates the lease for a new cluster, which keeps running for {@code idleTimeout} after each use. */
-    static SharedLease create(QuorateCache cache, String fingerprint, Duration idleTimeout) {
+    public static SharedLease create(QuorateCache cache, String fingerprint, Duration idleTimeout) {
         Path state = cache.directory("shared").resolve(fingerprint + "-" + UUID.randomUUID() + ".state");
         SharedLease created = tryLock(state, StandardOpenOption.CREATE_NEW, idleTimeout)
                 .orElseThrow(() -> new TestClusterException("Another process has locked the new file " + state));
@@ -73,7 +73,7 @@ public final class SharedLease {
     }
 
     /** Takes the lease, unless the cluster is in use or has ended. */
-    static Optional<SharedLease> tryTake(Path state, Duration idleTimeout) {
+    public static Optional<SharedLease> tryTake(Path state, Duration idleTimeout) {
         return tryLock(state, StandardOpenOption.WRITE, idleTimeout).filter(taken -> {
             boolean stateFileExists = Files.exists(state);
             if (!stateFileExists) {

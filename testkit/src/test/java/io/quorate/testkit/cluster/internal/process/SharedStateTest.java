@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.cluster.internal.shared;
+package io.quorate.testkit.cluster.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

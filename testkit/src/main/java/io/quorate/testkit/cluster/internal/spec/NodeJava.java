@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.testkit.cluster.internal.jvm;
+package io.quorate.testkit.cluster.internal.spec;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
