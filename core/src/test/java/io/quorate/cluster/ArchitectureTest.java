@@ -6,6 +6,7 @@ import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import io.quorate.architecture.ClientLinks;
+import io.quorate.architecture.CoreLayers;
 import io.quorate.architecture.Floors;
 import io.quorate.architecture.ProductAlone;
 
@@ -14,6 +15,9 @@ import io.quorate.architecture.ProductAlone;
 class ArchitectureTest {
     @ArchTest
     static final ArchTests FLOORS = ArchTests.in(Floors.class);
+
+    @ArchTest
+    static final ArchTests LAYERS = ArchTests.in(CoreLayers.class);
 
     @ArchTest
     static final ArchTests CLIENT_LINKS = ArchTests.in(ClientLinks.class);

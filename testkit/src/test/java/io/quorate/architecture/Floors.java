@@ -6,25 +6,22 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.implement;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
-import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -98,20 +95,7 @@ public final class Floors {
             "com.github.dockerjava", "io\\.quorate\\.testkit\\.cluster\\.(KafkaContainers|internal\\.container\\..*)");
 
     @ArchTest
-    static final ArchRule PACKAGES_FORM_NO_CYCLES = slices().assignedFrom(new Packages())
-            .should()
-            .beFreeOfCycles()
-            // A planner's public entry stays beside its values, which its algorithms use.
-            .ignoreDependency(resideInAPackage("io.quorate..plan"), resideInAPackage("io.quorate..plan.internal.."))
-            // orElseThrow() throws a released exception that holds gaps.
-            .ignoreDependency("io.quorate.cluster.Observed", "io.quorate.error.ClusterReadException")
-            // Every plan lists consents, and the manual imports their Risk from the package of topics.
-            .ignoreDependency(
-                    resideInAnyPackage("io.quorate.result", "io.quorate.internal.risk"), name("io.quorate.topic.Risk"))
-            // The manual imports the diagnosis of a connection from the package of observers.
-            .ignoreDependency(
-                    resideInAPackage("io.quorate.internal.connection"), resideInAPackage("io.quorate.observe"))
-            .allowEmptyShould(true);
+    static final ArchTests CIRCLES = ArchTests.in(Circles.class);
 
     @ArchTest
     static final ArchRule DECISIONS_ARE_PURE = noClasses()
@@ -363,23 +347,6 @@ public final class Floors {
             .allowEmptyShould(true);
 
     private Floors() {}
-
-    /** One slice for each package. A package of the testkit includes its own internal ones, which its entry points call. */
-    private static final class Packages implements SliceAssignment {
-        @Override
-        public SliceIdentifier getIdentifierOf(JavaClass type) {
-            String name = type.getPackageName();
-            return name.startsWith("io.quorate.")
-                    ? SliceIdentifier.of(
-                            name.replaceFirst("^(io\\.quorate\\.testkit\\.\\w+)\\.internal(\\..*)?$", "$1"))
-                    : SliceIdentifier.ignore();
-        }
-
-        @Override
-        public String getDescription() {
-            return "the packages below io.quorate";
-        }
-    }
 
     private static ArchCondition<JavaClass> notTestForGeneralKafkaErrors() {
         String general =

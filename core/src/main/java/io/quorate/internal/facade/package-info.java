@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What other modules need of {@link io.quorate.Quorate}. Unlike the other internal packages, this one stands above the features. */
+/** What other modules need of {@link io.quorate.Quorate}. It is the only internal package above all features. */
 @NullMarked
 package io.quorate.internal.facade;
 
