@@ -63,7 +63,8 @@ public record Cleanup(
                     online.get(),
                     context.reporter()::warnUnconfirmed);
             return new Attempt(
-                    List.copyOf(failures.keySet()), failures.values().stream().anyMatch(CallErrors::isFatal));
+                    failures.stream().map(Cordons.StillCordoned::description).toList(),
+                    failures.stream().map(Cordons.StillCordoned::error).anyMatch(CallErrors::isFatal));
         });
         pending.addAll(cordons);
         // Last: FINISHED drops the previous values of cordons, which a run that resumes this one would need.

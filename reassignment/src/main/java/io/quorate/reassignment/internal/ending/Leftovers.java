@@ -231,9 +231,10 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         return owed;
     }
 
-    private Set<String> restoreCordons(JournalSession session, ClusterState state, Consumer<String> warnings) {
-        return Cordons.restore(gateway, session, broker -> true, state.onlineBrokers(), warnings)
-                .keySet();
+    private List<String> restoreCordons(JournalSession session, ClusterState state, Consumer<String> warnings) {
+        return Cordons.restore(gateway, session, broker -> true, state.onlineBrokers(), warnings).stream()
+                .map(Cordons.StillCordoned::description)
+                .toList();
     }
 
     /**

@@ -7,9 +7,10 @@ import io.quorate.reassignment.internal.journal.RecordedRun;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -113,7 +114,7 @@ public final class Cordons {
                         node -> node == broker,
                         online,
                         context.reporter()::warnUnconfirmed);
-                failures.values().forEach(CallErrors::throwIfFatal);
+                failures.forEach(failure -> CallErrors.throwIfFatal(failure.error()));
                 if (failures.isEmpty()) {
                     own.remove(broker);
                     draining.remove(broker);
@@ -123,14 +124,17 @@ public final class Cordons {
         return Set.copyOf(Route.without(own, wanted));
     }
 
-    /** Restores the previous values of some brokers. Returns a sentence for each that stays cordoned, with its error. */
-    public static Map<String, KafkaException> restore(
+    /** A broker that stays cordoned: the sentence for the result, and the error behind it. */
+    public record StillCordoned(String description, KafkaException error) {}
+
+    /** Restores the previous values of some brokers. Returns those that stay cordoned. */
+    public static List<StillCordoned> restore(
             ClusterGateway gateway,
             JournalSession journal,
             IntPredicate brokers,
             Set<Integer> online,
             Consumer<String> warnings) {
-        Map<String, KafkaException> pending = new LinkedHashMap<>();
+        List<StillCordoned> pending = new ArrayList<>();
         for (JournalRecord.CordonPreImage image : RecordedRun.of(journal).cordonsOwed()) {
             int broker = image.nodeId();
             if (brokers.test(broker)) {
@@ -139,10 +143,10 @@ public final class Cordons {
                         ? restore(gateway, image, warnings)
                         : Optional.of(new KafkaException("it is offline" + ThrottleKeeper.LOST));
                 error.ifPresentOrElse(
-                        e -> pending.put(
+                        e -> pending.add(new StillCordoned(
                                 "broker " + broker + " is still cordoned: "
                                         + (online.contains(broker) ? AdminErrors.reason(e) : e.getMessage()),
-                                e),
+                                e)),
                         () -> journal.append(new JournalRecord.CordonRestored(broker)));
             }
         }

@@ -41,7 +41,7 @@ public final class RunReporter {
 
     private final ReassignmentListener listener;
     private final List<ReassignmentProgress> timeline = new ArrayList<>();
-    private final Map<Object, String> warnings = new LinkedHashMap<>();
+    private final Map<WarningKey, String> warnings = new LinkedHashMap<>();
     private final Map<Integer, Set<String>> cancelledForSpace = new HashMap<>();
     private final Map<TopicPartition, List<Integer>> unrestoredOrders = new LinkedHashMap<>();
     private final Set<Problem> unverified = new LinkedHashSet<>();
@@ -57,6 +57,13 @@ public final class RunReporter {
     /** Replaces {@link #last} until the phase ends. The result and its timeline are about moves between brokers. */
     private volatile @Nullable ReassignmentProgress logDirs;
 
+    /** Identifies a warning. A later warning with the same key replaces it. */
+    private sealed interface WarningKey {
+        record Sentence(String text) implements WarningKey {}
+
+        record LackOfSpace(int broker) implements WarningKey {}
+    }
+
     public RunReporter(ReassignmentListener listener) {
         this.listener = listener;
     }
@@ -67,7 +74,7 @@ public final class RunReporter {
 
     /** Keeps a warning for the result. Its source has logged it. */
     public void warn(String warning) {
-        warnings.put(warning, warning);
+        warnings.put(new WarningKey.Sentence(warning), warning);
     }
 
     /** Notes what the run could not check. The caller puts the same sentence among the warnings or the facts. */
@@ -92,11 +99,10 @@ public final class RunReporter {
 
     /** Logs a warning, reports it to the listener at once, and keeps it for the result. */
     public void alert(String warning) {
-        alert(warning, warning);
+        alert(new WarningKey.Sentence(warning), warning);
     }
 
-    /** A warning replaces an earlier one with the same key. */
-    private void alert(Object key, String warning) {
+    private void alert(WarningKey key, String warning) {
         if (!warning.equals(warnings.put(key, warning))) {
             LOGGER.warn("{}", warning);
             reportHolding(List.of(warning));
@@ -108,7 +114,7 @@ public final class RunReporter {
         Set<String> all = cancelledForSpace.computeIfAbsent(broker, _ -> new TreeSet<>());
         partitions.forEach(name -> all.add(name.toString()));
         alert(
-                broker,
+                new WarningKey.LackOfSpace(broker),
                 "Cancelled the " + Text.plural(all.size(), "copy", "copies") + " of " + Text.list(all)
                         + " for lack of disk space: " + reason);
     }

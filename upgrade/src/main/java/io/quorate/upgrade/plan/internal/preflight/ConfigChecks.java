@@ -160,35 +160,42 @@ public final class ConfigChecks {
                 .forEach(text -> entries.failures().add(Observations.of(Observation.Type.MUST_CHANGE, text)));
     }
 
-    /** A failure with the request alone fails the check. One that appears only with the pending edits is a warning. */
-    private void addIneffectiveSettings(CheckEntries entries) {
-
-        List<String> effectFailuresOfRequest =
-                EffectChecks.run(survey, request, requestedSettings).failures();
-        effectFailuresOfRequest.forEach(
-                text -> entries.failures().add(Observations.of(Observation.Type.MUST_CHANGE, text)));
-        EffectChecks effects = EffectChecks.run(survey, request, settingsWithEdits);
-        Stream.of(effects.failures(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
-                .flatMap(List::stream)
-                .filter(text -> !effectFailuresOfRequest.contains(text))
-                .forEach(text -> entries.warnings().add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
+    /**
+     * What a check finds without and with the pending edits.
+     *
+     * @param failuresOfRequest the failures with {@link #requestedSettings}, which fail {@code CONFIGS}
+     * @param problemsWithEdits the problems with {@link #settingsWithEdits}; those that are not also failures of the request are warnings
+     */
+    private record SettingProblems(List<String> failuresOfRequest, List<String> problemsWithEdits) {
+        void addTo(CheckEntries entries) {
+            failuresOfRequest.forEach(
+                    text -> entries.failures().add(Observations.of(Observation.Type.MUST_CHANGE, text)));
+            problemsWithEdits.stream()
+                    .filter(text -> !failuresOfRequest.contains(text))
+                    .forEach(text -> entries.warnings().add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
+        }
     }
 
-    /** As in {@link #addIneffectiveSettings}, a setting that breaks only with the pending edits is a warning. */
+    private void addIneffectiveSettings(CheckEntries entries) {
+        List<String> failuresOfRequest =
+                EffectChecks.run(survey, request, requestedSettings).failures();
+        EffectChecks effects = EffectChecks.run(survey, request, settingsWithEdits);
+        List<String> problemsWithEdits = Stream.of(effects.failures(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
+                .flatMap(List::stream)
+                .toList();
+        new SettingProblems(failuresOfRequest, problemsWithEdits).addTo(entries);
+    }
+
     private void addProblemsWithRelease(CheckEntries entries, ReleaseLine to) {
         ReleaseLine from = SurveyedNodes.oldestRelease(survey).orElse(to);
         SettingChecks releaseChecks = SettingChecks.run(survey, settingsWithEdits, from, to);
-        List<String> releaseFailuresOfRequest = (settingsWithEdits
-                                .pendingEdits()
-                                .isEmpty()
-                        ? releaseChecks
-                        : SettingChecks.run(survey, requestedSettings, from, to))
-                .describeRemarks(SettingChecks.Kind.BREAKS);
-        releaseFailuresOfRequest.forEach(
-                text -> entries.failures().add(Observations.of(Observation.Type.MUST_CHANGE, text)));
-        releaseChecks.describeRemarks(SettingChecks.Kind.BREAKS).stream()
-                .filter(text -> !releaseFailuresOfRequest.contains(text))
-                .forEach(text -> entries.warnings().add(Observations.of(Observation.Type.SHOULD_CHECK, text)));
+        SettingChecks checksOfRequest = settingsWithEdits.pendingEdits().isEmpty()
+                ? releaseChecks
+                : SettingChecks.run(survey, requestedSettings, from, to);
+        new SettingProblems(
+                        checksOfRequest.describeRemarks(SettingChecks.Kind.BREAKS),
+                        releaseChecks.describeRemarks(SettingChecks.Kind.BREAKS))
+                .addTo(entries);
         releaseChecks.describeRemarks(SettingChecks.Kind.DIFFERS).forEach(text -> {
             Observation remark = Observations.of(Observation.Type.SHOULD_CHECK, text);
             entries.warnings()
