@@ -68,7 +68,7 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
         return DriftText.describeCounts(violations, drifts.size() - violations)
                 + " in the ACLs, quotas and users of cluster "
                 + state.clusterId()
-                + Repeats.underNames(Repeats.sameWithNames(
+                + Repeats.listUnderNames(Repeats.mergeSameKeepingNames(
                         ordered,
                         AccessDrift::subject,
                         drift -> drift.isViolation()

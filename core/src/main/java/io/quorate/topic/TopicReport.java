@@ -168,7 +168,7 @@ public record TopicReport(
                 .flatMap(List::stream)
                 .toList();
         return text
-                + Repeats.underNames(Repeats.sameWithNames(
+                + Repeats.listUnderNames(Repeats.mergeSameKeepingNames(
                         ordered,
                         TopicDrift::topic,
                         drift -> drift.severity() == TopicDrift.Severity.REMARK

@@ -35,7 +35,7 @@ final class ClusterMetricsAutoConfiguration {
             ObjectProvider<HealthMonitor> monitors,
             QuorateProperties properties,
             ConfigurableApplicationContext context) {
-        HealthMonitor monitor = properties.monitors()
+        HealthMonitor monitor = properties.isMonitoringEnabled()
                         && properties.health().metrics()
                         && !MonitorAutoConfiguration.wouldCreateUnusedAdmin(properties, context)
                 ? monitors.getIfAvailable()

@@ -94,7 +94,7 @@ final class MonitorAutoConfiguration {
                 ObjectProvider<KafkaAdmin> kafka,
                 QuorateProperties properties,
                 ConfigurableApplicationContext context) {
-            if (!properties.monitors()) {
+            if (!properties.isMonitoringEnabled()) {
                 return Optional.empty();
             }
             // This comes first, because ClusterTopics leaves out a lazy KafkaAdmin that does not exist yet.

@@ -44,7 +44,7 @@ record QuorateProperties(
         return enabled && startup.enabled();
     }
 
-    boolean monitors() {
+    boolean isMonitoringEnabled() {
         return enabled && health.enabled();
     }
 

@@ -35,7 +35,7 @@ final class TopicMonitors implements AutoCloseable {
     TopicMonitors(QuorateProperties properties, ConfigurableApplicationContext context) {
         this.startUp = context.getBeanProvider(TopicsAtStart.class);
         this.sources = context.getBean(ClientSources.class);
-        this.enabled = properties.monitors();
+        this.enabled = properties.isMonitoringEnabled();
         HealthMonitor bean = properties.enabled()
                         && !(enabled && MonitorAutoConfiguration.wouldCreateUnusedAdmin(properties, context))
                 ? context.getBeanProvider(HealthMonitor.class).getIfUnique()

@@ -61,6 +61,7 @@ public final class ClaimLog implements AutoCloseable {
     private static final String BREAK_MARK_SUFFIX = "/1";
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+    private static final Duration MAX_FETCH_WAIT = Duration.ofMillis(20);
 
     /** How many positions are kept for each key: more than a holder writes, with all retries, between two confirmed renewals. */
     private static final int MAX_POSITIONS_PER_KEY = 1000;
@@ -392,7 +393,7 @@ public final class ClaimLog implements AutoCloseable {
             // in the same partition does not hold them back.
             Map<String, Object> config = ClientSettings.of(CompactedTopic.withBootstrapServers(nextBootstrap, settings))
                     .withBootstrapAfterFailures(failedReads)
-                    .forConsumer(callTimeout.dividedBy(2), IsolationLevel.READ_UNCOMMITTED, Duration.ofMillis(20));
+                    .forConsumer(callTimeout.dividedBy(2), IsolationLevel.READ_UNCOMMITTED, MAX_FETCH_WAIT);
             nextBootstrap = List.of();
             reader = KafkaClients.createConsumer("claims", config, new StringDeserializer());
             reader.assign(List.of(partition));

@@ -54,7 +54,7 @@ public final class LiteralSecrets {
         if (key.endsWith("jaas.config")) {
             return embedsSecret || !JAAS_PART.matcher(text).replaceAll("").isEmpty();
         }
-        return embedsSecret || (isLiteral(text) && isSecretAsAWhole(key, text));
+        return embedsSecret || (isLiteral(text) && isWholeValueSecret(key, text));
     }
 
     /** Returns the way forward for a setting that {@link #isIn} has objected to, if a reference alone is not the answer, or else "". */
@@ -83,13 +83,14 @@ public final class LiteralSecrets {
     }
 
     /** Users choose the names of listeners and providers, such as {@code secrets}, so those say nothing about the value. */
-    private static boolean isSecretAsAWhole(String key, String value) {
+    private static boolean isWholeValueSecret(String key, String value) {
         if (PROVIDER_PARAMETER.matcher(key).matches()) {
             // Most parameters of a provider only describe its secrets, as secret.prefix does.
             return key.matches("(?i).*" + SECRET_NAME);
         }
+        boolean isReportedByBrokers = BrokerKeys.isDisclosed(key);
         // The value has no reference, so a dollar sign must not make it look like one.
-        return !BrokerKeys.isDisclosed(key)
+        return !isReportedByBrokers
                 && SecretKeys.isKnownSecret(LISTENER_PREFIX.matcher(key).replaceFirst(""), value.replace('$', ' '));
     }
 }

@@ -93,13 +93,13 @@ public final class Repeats {
     }
 
     /** Like {@link #same(Collection, Function, Function)}, but returns each text with its name, to list it under that. */
-    public static <T> List<Map.Entry<String, String>> sameWithNames(
+    public static <T> List<Map.Entry<String, String>> mergeSameKeepingNames(
             Collection<T> all, Function<T, String> name, Function<T, String> text) {
         return merge(all, one -> withoutName(name.apply(one), text.apply(one)), name, text, Map::entry);
     }
 
     /** Each name once, on a new line, followed by its texts. */
-    public static String underNames(List<Map.Entry<String, String>> texts) {
+    public static String listUnderNames(List<Map.Entry<String, String>> texts) {
         Map<String, String> byName = new LinkedHashMap<>();
         texts.forEach(one -> byName.merge(one.getKey(), one.getValue(), String::concat));
         StringBuilder all = new StringBuilder();

@@ -207,7 +207,7 @@ public final class StartUpResult implements OperationResult {
                     .filter(drift -> declared.contains(drift.topic()) == own)
                     .sorted(Comparator.comparing(TopicDrift::topic))
                     .toList();
-            Repeats.sameWithNames(some, TopicDrift::topic, text)
+            Repeats.mergeSameKeepingNames(some, TopicDrift::topic, text)
                     .forEach(line -> byTopic.merge(line.getKey(), "\n    " + line.getValue(), String::concat));
         }
     }

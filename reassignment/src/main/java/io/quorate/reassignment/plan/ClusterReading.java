@@ -161,7 +161,7 @@ final class ClusterReading {
         problems.addAll(KafkaBugWarnings.refusalsForPlan(plan, state, request.unsafeLogDirMovesAllowedOn()));
         if (problems.isEmpty()) {
             addWarningsOfExecutablePlan(plan, state, warnings);
-            return InFlightNotes.correctWhyEmpty(planWithElections, state).withWarnings(warnings);
+            return InFlightNotes.correctWhyEmpty(planWithElections, state).withWarningsFirst(warnings);
         }
         problems.addAll(0, plan.problems());
         Placement failedPlacement = Placement.failed(plan.before(), List.of(), List.copyOf(problems));

@@ -40,7 +40,7 @@ final class ElectionForecast {
                 }
             }
         }
-        return plan.withElections(elections.partitionsToElect.build().toArray()).withWarnings(elections.warnings());
+        return plan.withElections(elections.partitionsToElect.build().toArray()).withWarningsFirst(elections.warnings());
     }
 
     /**

@@ -26,8 +26,8 @@ final class GrantedPlanAccess extends PlanAccess {
     }
 
     @Override
-    public String forJournal(ReassignmentPlan plan, Map<String, String> more) {
-        return StoredPlan.forJournal(plan, more);
+    public String forJournal(ReassignmentPlan plan, Map<String, String> additionalFields) {
+        return StoredPlan.forJournal(plan, additionalFields);
     }
 
     @Override

@@ -46,10 +46,10 @@ public final class ReassignmentPlan extends AbstractPlan {
     private final ReplicaMap after;
     private final List<PartitionMove> moves;
     private final Explanation explanation;
-    private final int[] elections;
+    private final int[] partitionsToElect;
 
     /** The facts of its ticket, so that it keeps the approved fingerprint while other topics come and go. */
-    private final @Nullable SortedMap<String, String> approved;
+    private final @Nullable SortedMap<String, String> approvedFacts;
 
     private final Optional<String> throttleText;
 
@@ -83,34 +83,34 @@ public final class ReassignmentPlan extends AbstractPlan {
         this.after = after;
         this.moves = before.movesTo(after, before.changed(after));
         this.explanation = explanation;
-        this.elections = new int[0];
-        this.approved = null;
+        this.partitionsToElect = new int[0];
+        this.approvedFacts = null;
         this.throttleText = Optional.empty();
     }
 
     private ReassignmentPlan(
             ReassignmentPlan plan,
             Explanation explanation,
-            int[] elections,
-            @Nullable SortedMap<String, String> approved) {
-        this(plan, explanation, elections, approved, plan.throttleText);
+            int[] partitionsToElect,
+            @Nullable SortedMap<String, String> approvedFacts) {
+        this(plan, explanation, partitionsToElect, approvedFacts, plan.throttleText);
     }
 
     private ReassignmentPlan(
             ReassignmentPlan plan,
             Explanation explanation,
-            int[] elections,
-            @Nullable SortedMap<String, String> approved,
+            int[] partitionsToElect,
+            @Nullable SortedMap<String, String> approvedFacts,
             Optional<String> throttleText) {
         this.throttleText = throttleText;
-        this.approved = approved;
+        this.approvedFacts = approvedFacts;
         this.clusterId = plan.clusterId;
         this.request = plan.request;
         this.before = plan.before;
         this.after = plan.after;
         this.moves = plan.moves;
         this.explanation = explanation;
-        this.elections = elections;
+        this.partitionsToElect = partitionsToElect;
     }
 
     /** {@return the id of the plan's cluster; empty if the plan was made from files without a cluster id} */
@@ -167,7 +167,7 @@ public final class ReassignmentPlan extends AbstractPlan {
      */
     public Map<TopicPartition, Integer> elections() {
         Map<TopicPartition, Integer> leaders = new LinkedHashMap<>();
-        for (int partition : elections) {
+        for (int partition : partitionsToElect) {
             leaders.put(after.name(partition), after.replicas(partition).getFirst());
         }
         return Collections.unmodifiableMap(leaders);
@@ -207,12 +207,12 @@ public final class ReassignmentPlan extends AbstractPlan {
 
     /** {@return whether the plan has no moves and no {@link #elections()}} */
     public boolean isEmpty() {
-        return moves.isEmpty() && explanation.logDirMoves().isEmpty() && elections.length == 0;
+        return moves.isEmpty() && explanation.logDirMoves().isEmpty() && partitionsToElect.length == 0;
     }
 
     /** {@return one sentence that explains why there is nothing to do; empty if the plan has moves, elections or problems} */
     public Optional<String> whyEmpty() {
-        return explanation.whyEmpty().filter(why -> elections.length == 0);
+        return explanation.whyEmpty().filter(why -> partitionsToElect.length == 0);
     }
 
     /**
@@ -260,7 +260,7 @@ public final class ReassignmentPlan extends AbstractPlan {
 
     @Override
     public SortedMap<String, String> facts() {
-        return approved == null ? MoveFacts.collect(this) : approved;
+        return approvedFacts == null ? MoveFacts.collect(this) : approvedFacts;
     }
 
     /**
@@ -278,14 +278,14 @@ public final class ReassignmentPlan extends AbstractPlan {
      * @param text the sentence that names the throttle
      */
     ReassignmentPlan withThrottleText(String text) {
-        return new ReassignmentPlan(this, explanation, elections, approved, Optional.of(text));
+        return new ReassignmentPlan(this, explanation, partitionsToElect, approvedFacts, Optional.of(text));
     }
 
     Optional<String> throttleText() {
         return throttleText;
     }
 
-    ReassignmentPlan withWarnings(List<PlanWarning> first) {
+    ReassignmentPlan withWarningsFirst(List<PlanWarning> first) {
         if (first.isEmpty()) {
             return this;
         }
@@ -293,23 +293,23 @@ public final class ReassignmentPlan extends AbstractPlan {
         return new ReassignmentPlan(
                 this,
                 new Explanation(bound(), reasons(), logDirMoves(), all, problems(), whyEmpty()),
-                elections,
-                approved);
+                partitionsToElect,
+                approvedFacts);
     }
 
     ReassignmentPlan withWhyEmpty(String why) {
         return new ReassignmentPlan(
                 this,
                 new Explanation(bound(), reasons(), logDirMoves(), warnings(), problems(), Optional.of(why)),
-                elections,
-                approved);
+                partitionsToElect,
+                approvedFacts);
     }
 
     ReassignmentPlan withElections(int[] partitions) {
-        return new ReassignmentPlan(this, explanation, partitions, approved);
+        return new ReassignmentPlan(this, explanation, partitions, approvedFacts);
     }
 
     ReassignmentPlan approvedAs(SortedMap<String, String> facts) {
-        return new ReassignmentPlan(this, explanation, elections, Collections.unmodifiableSortedMap(facts));
+        return new ReassignmentPlan(this, explanation, partitionsToElect, Collections.unmodifiableSortedMap(facts));
     }
 }

@@ -37,17 +37,17 @@ public final class Cordons {
     /** Cordons that the journal obliges this run to lift. */
     private final Set<Integer> own = new HashSet<>();
 
-    private Set<Integer> wanted;
+    private Set<Integer> leaving;
 
     public Cordons(RunContext context, Set<Integer> leaving, RecordedRun journal) {
         this.context = context;
-        this.wanted = leaving;
+        this.leaving = leaving;
         journal.cordonsOwed().forEach(image -> own.add(image.nodeId()));
     }
 
     /** Cordons the leaving brokers that are online. The previous value is journalled first. Returns {@link #all()}. */
     public Set<Integer> cordonLeavingBrokers(Set<Integer> online) {
-        Set<Integer> alive = new HashSet<>(wanted);
+        Set<Integer> alive = new HashSet<>(leaving);
         alive.retainAll(online);
         Map<Integer, Optional<String>> found = new HashMap<>();
         if (!alive.isEmpty()) {
@@ -56,25 +56,25 @@ public final class Cordons {
                     () -> found.putAll(context.gateway().cordons(alive)));
         }
         found.forEach((broker, before) -> {
-            if (before.equals(Optional.of(ALL)) || cordon(broker, before)) {
+            if (before.equals(Optional.of(ALL)) || tryCordon(broker, before)) {
                 draining.add(broker);
             }
         });
         return all();
     }
 
-    private boolean cordon(int broker, Optional<String> before) {
+    private boolean tryCordon(int broker, Optional<String> before) {
         context.journal().append(new JournalRecord.CordonPreImage(broker, before));
         own.add(broker);
         try {
             context.gateway().cordon(broker, Optional.of(ALL), context.reporter()::warnUnconfirmed);
             return true;
         } catch (KafkaException e) {
-            if (hasNoCordons(e) || CallErrors.isFatal(e)) {
+            if (meansCordonsAreUnsupported(e) || CallErrors.isFatal(e)) {
                 context.journal().append(new JournalRecord.CordonRestored(broker));
                 own.remove(broker);
             }
-            if (hasNoCordons(e)) {
+            if (meansCordonsAreUnsupported(e)) {
                 return false;
             }
             throw e;
@@ -82,7 +82,7 @@ public final class Cordons {
     }
 
     /** Binaries that know the key reject it while the metadata.version does not. Denials are subtypes of the same error. */
-    private static boolean hasNoCordons(KafkaException error) {
+    private static boolean meansCordonsAreUnsupported(KafkaException error) {
         AdminErrors.Kind kind = AdminErrors.classify(error);
         return kind == AdminErrors.Kind.UNSUPPORTED
                 || (kind == AdminErrors.Kind.REJECTED && error instanceof InvalidConfigurationException);
@@ -101,12 +101,12 @@ public final class Cordons {
 
     /** Notes that no broker is leaving any more, so that {@link #liftUnwanted} lifts all cordons of the run. */
     public void rollBack() {
-        wanted = Set.of();
+        leaving = Set.of();
     }
 
     /** Lifts the run's cordons of brokers that stay, as soon as they are online. Returns those that are still to be lifted. */
     Set<Integer> liftUnwanted(Set<Integer> online) {
-        for (int broker : Route.without(own, wanted)) {
+        for (int broker : Route.without(own, leaving)) {
             if (online.contains(broker)) {
                 var failures = restore(
                         context.gateway(),
@@ -121,7 +121,7 @@ public final class Cordons {
                 }
             }
         }
-        return Set.copyOf(Route.without(own, wanted));
+        return Set.copyOf(Route.without(own, leaving));
     }
 
     /** A broker that stays cordoned: the sentence for the result, and the error behind it. */
@@ -140,8 +140,8 @@ public final class Cordons {
             if (brokers.test(broker)) {
                 // The request goes to the broker itself, so it would only time out.
                 Optional<KafkaException> error = online.contains(broker)
-                        ? restore(gateway, image, warnings)
-                        : Optional.of(new KafkaException("it is offline" + ThrottleKeeper.LOST));
+                        ? tryRestore(gateway, image, warnings)
+                        : Optional.of(new KafkaException("it is offline" + ThrottleKeeper.OFFLINE_BROKER_REMEDY));
                 error.ifPresentOrElse(
                         e -> pending.add(new StillCordoned(
                                 "broker " + broker + " is still cordoned: "
@@ -153,13 +153,13 @@ public final class Cordons {
         return pending;
     }
 
-    private static Optional<KafkaException> restore(
+    private static Optional<KafkaException> tryRestore(
             ClusterGateway gateway, JournalRecord.CordonPreImage image, Consumer<String> warnings) {
         try {
             gateway.cordon(image.nodeId(), image.before(), warnings);
             return Optional.empty();
         } catch (KafkaException e) {
-            return Optional.of(e).filter(error -> !hasNoCordons(error));
+            return Optional.of(e).filter(error -> !meansCordonsAreUnsupported(error));
         }
     }
 

@@ -47,15 +47,15 @@ public final class RunReporter {
     private final Set<Problem> unverified = new LinkedHashSet<>();
     private final Writes writes = new Writes();
 
-    private List<String> holding = List.of();
-    private List<String> stall = List.of();
+    private List<String> holdingReasons = List.of();
+    private List<String> stallReasons = List.of();
     private List<String> lastReportedReasons = List.of();
     private int sampleEvery = 1;
-    private int offered;
+    private int progressCount;
     private volatile ReassignmentPhase phase = ReassignmentPhase.PREPARING;
-    private volatile @Nullable ReassignmentProgress last;
-    /** Replaces {@link #last} until the phase ends. The result and its timeline are about moves between brokers. */
-    private volatile @Nullable ReassignmentProgress logDirs;
+    private volatile @Nullable ReassignmentProgress lastMoveProgress;
+    /** Replaces {@link #lastMoveProgress} until the phase ends. The result and its timeline are about moves between brokers. */
+    private volatile @Nullable ReassignmentProgress lastLogDirProgress;
 
     /** Identifies a warning. A later warning with the same key replaces it. */
     private sealed interface WarningKey {
@@ -131,12 +131,12 @@ public final class RunReporter {
     public void enter(ReassignmentPhase next) {
         if (next != phase) {
             phase = next;
-            logDirs = null;
-            ReassignmentProgress before = last;
+            lastLogDirProgress = null;
+            ReassignmentProgress before = lastMoveProgress;
             if (before != null) {
                 // What was done is still to be rolled back.
                 boolean beginsRollback = next == ReassignmentPhase.GOING_BACK && before.total() > 0;
-                last = copy(
+                lastMoveProgress = copy(
                         before,
                         beginsRollback ? Map.of(MoveState.PENDING, before.total()) : before.moves(),
                         before.inFlight());
@@ -147,7 +147,7 @@ public final class RunReporter {
 
     /** Marks the run as over, also if it never polled. Moves that were cancelled since the last poll are no longer in flight. */
     public ReassignmentProgress ended(ReassignmentProgress end, MoveTable table) {
-        last = copy(end, table.counts(), table.count(MoveState.IN_FLIGHT) > 0 ? end.inFlight() : List.of());
+        lastMoveProgress = copy(end, table.counts(), table.count(MoveState.IN_FLIGHT) > 0 ? end.inFlight() : List.of());
         enter(ReassignmentPhase.ENDED);
         return last().orElseThrow();
     }
@@ -165,8 +165,8 @@ public final class RunReporter {
 
     /** Sets the reasons why moves are held back. The listener gets an event only if they have changed. */
     public void reportHolding(List<String> reasons) {
-        holding = List.copyOf(reasons);
-        reportStall(stall);
+        holdingReasons = List.copyOf(reasons);
+        reportStall(stallReasons);
     }
 
     /**
@@ -174,8 +174,8 @@ public final class RunReporter {
      * two lists share a reason.
      */
     public void reportStall(List<String> reasons) {
-        stall = Collections.disjoint(holding, reasons) ? reasons : List.of();
-        List<String> all = Stream.concat(holding.stream(), stall.stream()).toList();
+        stallReasons = Collections.disjoint(holdingReasons, reasons) ? reasons : List.of();
+        List<String> all = Stream.concat(holdingReasons.stream(), stallReasons.stream()).toList();
         if (!all.equals(lastReportedReasons)) {
             lastReportedReasons = all;
             report(new ReassignmentEvent.Holding(all));
@@ -185,9 +185,9 @@ public final class RunReporter {
     void reportProgress(ReassignmentProgress progress) {
         ReassignmentProgress before = last().orElse(null);
         if (progress.phase() == ReassignmentPhase.MOVING_LOG_DIRS) {
-            logDirs = progress;
+            lastLogDirProgress = progress;
         } else {
-            last = progress;
+            lastMoveProgress = progress;
             sample(progress);
         }
         if (before == null
@@ -200,7 +200,7 @@ public final class RunReporter {
 
     /** Adds every {@code sampleEvery}-th progress to the timeline. A full timeline loses every second sample, and the interval doubles. */
     private void sample(ReassignmentProgress progress) {
-        if (offered++ % sampleEvery == 0) {
+        if (progressCount++ % sampleEvery == 0) {
             // Without the partitions: the curve does not show them.
             timeline.add(copy(progress, progress.moves(), List.of()));
             if (timeline.size() == MOST_SAMPLES) {
@@ -213,7 +213,7 @@ public final class RunReporter {
     }
 
     public Optional<ReassignmentProgress> last() {
-        return Optional.ofNullable(logDirs).or(() -> Optional.ofNullable(last));
+        return Optional.ofNullable(lastLogDirProgress).or(() -> Optional.ofNullable(lastMoveProgress));
     }
 
     public List<ReassignmentProgress> timeline() {

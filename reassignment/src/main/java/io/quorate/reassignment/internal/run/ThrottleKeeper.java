@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ThrottleKeeper {
     /** The remedy for a setting that stays on an offline broker. */
-    static final String LOST = ". The next run restores it once the broker is back. " + LostNodeRemedies.REMOVE_BROKER
+    static final String OFFLINE_BROKER_REMEDY = ". The next run restores it once the broker is back. " + LostNodeRemedies.REMOVE_BROKER
             + " Before Kafka 4.0, use a new journal after that.";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ThrottleKeeper.class);
@@ -321,7 +321,7 @@ public final class ThrottleKeeper {
                         + resource.type().name().toLowerCase(Locale.ROOT) + " " + resource.name() + ": " + why.message()
                         + (why.kind() == Problem.Kind.UNREACHABLE
                                         && why.errorType().isEmpty()
-                                ? LOST
+                                ? OFFLINE_BROKER_REMEDY
                                 : "")));
         return new ArrayList<>(owed);
     }

@@ -23,7 +23,8 @@ public final class UpgradePaths {
     private static final ReleaseLine OLDEST = new ReleaseLine(2, 1);
     private static final ReleaseLine LAST_WITH_ZOOKEEPER = new ReleaseLine(3, 9);
     private static final ReleaseLine KRAFT_READY = new ReleaseLine(3, 3);
-    private static final ReleaseLine DIRECTORY_IDS = new ReleaseLine(3, 7);
+    private static final ReleaseLine FIRST_WITH_DIRECTORY_IDS = new ReleaseLine(3, 7);
+    private static final ReleaseLine LAST_THAT_FAILS_ON_DIRECTORY_IDS = new ReleaseLine(3, 3);
 
     private final ReleaseTable table;
 
@@ -157,8 +158,11 @@ public final class UpgradePaths {
 
     private static UpgradePath findKraftDowngrade(
             PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to) {
-        boolean hasDirectoryIds = newest.isAtLeast(DIRECTORY_IDS) && KRAFT_READY.isAtLeast(to.line());
-        if (hasDirectoryIds && from.maxLogDirs().orElse(2) > 1) {
+        boolean hasDirectoryIds = newest.isAtLeast(FIRST_WITH_DIRECTORY_IDS);
+        boolean targetFailsOnDirectoryIds = LAST_THAT_FAILS_ON_DIRECTORY_IDS.isAtLeast(to.line());
+        boolean mayHaveSeveralLogDirs =
+                from.maxLogDirs().isEmpty() || from.maxLogDirs().getAsInt() > 1;
+        if (hasDirectoryIds && targetFailsOnDirectoryIds && mayHaveSeveralLogDirs) {
             return new Forbidden(newest + " wrote directory ids into meta.properties, with which " + to
                     + " does not start on multiple log directories (KAFKA-18442). Downgrade to 3.4 or newer instead.");
         }

@@ -45,8 +45,8 @@ public abstract class PlanAccess {
             long[] sizes,
             BitSet ledByLeavingReplica);
 
-    /** Returns the JSON that a journal stores beside the plan's moves, with {@code more} as additional fields. */
-    public abstract String forJournal(ReassignmentPlan plan, Map<String, String> more);
+    /** Returns the JSON that a journal stores beside the plan's moves, with the given additional fields. */
+    public abstract String forJournal(ReassignmentPlan plan, Map<String, String> additionalFields);
 
     /** Rebuilds a plan from its ticket, and checks it against the cluster. */
     public abstract ReassignmentPlan restore(
