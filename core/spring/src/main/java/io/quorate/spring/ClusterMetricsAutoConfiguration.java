@@ -35,6 +35,7 @@ final class ClusterMetricsAutoConfiguration {
             ObjectProvider<HealthMonitor> monitors,
             QuorateProperties properties,
             ConfigurableApplicationContext context) {
+        // Spring AOT decides the conditions above when the application is built, so the switches are read again.
         HealthMonitor monitor = properties.isMonitoringEnabled()
                         && properties.health().metrics()
                         && !MonitorAutoConfiguration.wouldCreateUnusedAdmin(properties, context)

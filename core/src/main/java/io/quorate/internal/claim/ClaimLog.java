@@ -53,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  * could give a claim two holders. So each read checks that the log still has the last record read, and the consumer is replaced when the
  * leader changes. The package's description lists the hazards.
  *
+ * <p>A claim's <i>token</i> is the offset of its first record. Of two rival claims, the one with the lower token wins.
+ *
  * <p>Failures are {@code KafkaException}s. Thread-safe.
  */
 public final class ClaimLog implements AutoCloseable {
@@ -233,7 +235,10 @@ public final class ClaimLog implements AutoCloseable {
         return found.isPresent();
     }
 
-    /** Returns the claims of the expired records among those read so far, which dead holders and broken claims have left behind. */
+    /**
+     * Returns the expired records among those read so far, which dead holders and broken claims have left behind. Each record's key, which
+     * may be that of a break mark, is mapped to its claim.
+     */
     synchronized Map<String, Claim> claimsByKeyExpiredAt(Instant at) {
         return recordsByKey.entrySet().stream()
                 .filter(entry -> !entry.getValue().claim().expires().isAfter(at))

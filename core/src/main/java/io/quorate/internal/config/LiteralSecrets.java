@@ -44,7 +44,7 @@ public final class LiteralSecrets {
 
     /**
      * Returns whether the setting holds a secret that is not a reference. A JAAS config without a password holds none, but a malformed one
-     * counts as a secret, because any part of it may be the password.
+     * counts as a secret, because any part of it may be the password. A secret that is embedded in the key counts too.
      */
     public static boolean isIn(String key, String value) {
         String text = withPlaceholders(value);
@@ -82,7 +82,10 @@ public final class LiteralSecrets {
         return !text.contains(PLACEHOLDER) && !EMPTY_OR_SWITCH.matcher(text).matches();
     }
 
-    /** Users choose the names of listeners and providers, such as {@code secrets}, so those say nothing about the value. */
+    /**
+     * Whether the whole value is a secret, as that of {@code ssl.key.password} is. Users choose the names of listeners and providers, such
+     * as {@code secrets}, so those parts of the key do not count.
+     */
     private static boolean isWholeValueSecret(String key, String value) {
         if (PROVIDER_PARAMETER.matcher(key).matches()) {
             // Most parameters of a provider only describe its secrets, as secret.prefix does.

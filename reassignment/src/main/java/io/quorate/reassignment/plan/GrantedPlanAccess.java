@@ -13,7 +13,10 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** The one {@link PlanAccess}, which {@link ReassignmentPlan} registers. */
+/**
+ * Lets the module's other packages store and rebuild plans, by forwarding to code that is package-private here. {@link PlanAccess}
+ * describes each method, and {@link ReassignmentPlan} registers the only instance.
+ */
 final class GrantedPlanAccess extends PlanAccess {
     @Override
     public ReplicaMap newReplicaMap(

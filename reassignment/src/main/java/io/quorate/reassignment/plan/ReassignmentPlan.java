@@ -46,9 +46,14 @@ public final class ReassignmentPlan extends AbstractPlan {
     private final ReplicaMap after;
     private final List<PartitionMove> moves;
     private final Explanation explanation;
+
+    /** The partitions of {@link #elections()}, as indexes into {@link #after}. */
     private final int[] partitionsToElect;
 
-    /** The facts of its ticket, so that it keeps the approved fingerprint while other topics come and go. */
+    /**
+     * The facts of the ticket (the stored JSON) from which this plan was restored; null for a new plan. They keep the approved fingerprint
+     * while other topics come and go.
+     */
     private final @Nullable SortedMap<String, String> approvedFacts;
 
     private final Optional<String> throttleText;

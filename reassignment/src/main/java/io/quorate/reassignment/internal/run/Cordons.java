@@ -37,6 +37,7 @@ public final class Cordons {
     /** Cordons that the journal obliges this run to lift. */
     private final Set<Integer> own = new HashSet<>();
 
+    /** The brokers that the run empties, and therefore wants cordoned; none once it rolls back. */
     private Set<Integer> leaving;
 
     public Cordons(RunContext context, Set<Integer> leaving, RecordedRun journal) {
@@ -63,6 +64,7 @@ public final class Cordons {
         return all();
     }
 
+    /** Returns false if the cluster does not support cordons. */
     private boolean tryCordon(int broker, Optional<String> before) {
         context.journal().append(new JournalRecord.CordonPreImage(broker, before));
         own.add(broker);
@@ -81,7 +83,10 @@ public final class Cordons {
         }
     }
 
-    /** Binaries that know the key reject it while the metadata.version does not. Denials are subtypes of the same error. */
+    /**
+     * A broker that knows {@code cordoned.log.dirs} still rejects it as invalid while {@code metadata.version} is too low. The exception's
+     * class alone does not show that, because the exceptions for denied access are its subtypes.
+     */
     private static boolean meansCordonsAreUnsupported(KafkaException error) {
         AdminErrors.Kind kind = AdminErrors.classify(error);
         return kind == AdminErrors.Kind.UNSUPPORTED
@@ -153,6 +158,7 @@ public final class Cordons {
         return pending;
     }
 
+    /** Returns the error if the broker stays cordoned. A cluster that does not support cordons has nothing to restore. */
     private static Optional<KafkaException> tryRestore(
             ClusterGateway gateway, JournalRecord.CordonPreImage image, Consumer<String> warnings) {
         try {

@@ -119,7 +119,10 @@ public final class RunReporter {
                         + " for lack of disk space: " + reason);
     }
 
-    /** Returns the orders of replicas that are still owed after a cancellation. {@link OrderRestoration} keeps them up to date. */
+    /**
+     * Returns the partitions whose replicas a cancellation has reordered, each with the order that it has yet to get back.
+     * {@link OrderRestoration} changes the returned map.
+     */
     public Map<TopicPartition, List<Integer>> unrestoredOrders() {
         return unrestoredOrders;
     }
@@ -145,7 +148,10 @@ public final class RunReporter {
         }
     }
 
-    /** Marks the run as over, also if it never polled. Moves that were cancelled since the last poll are no longer in flight. */
+    /**
+     * Marks the run as over, also if it never polled, and returns its final progress. Moves that were cancelled since the last poll are no
+     * longer in flight.
+     */
     public ReassignmentProgress ended(ReassignmentProgress end, MoveTable table) {
         lastMoveProgress = copy(end, table.counts(), table.count(MoveState.IN_FLIGHT) > 0 ? end.inFlight() : List.of());
         enter(ReassignmentPhase.ENDED);

@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 /**
  * Interprets the run's journal for a migration: which step and which restarts were interrupted, and whether the run may still change its
  * direction. A call asks this when it opens the run and when it resumes work. The phase is not in the journal, because it is observed.
+ *
+ * <p>The <i>failback</i> is the step {@link MigrationStep#HAND_OVER} of a rollback. It records {@link JournalKey#QUORUM_EPOCH} just before
+ * it stops the quorum, so that intent means that the controllers may have been stopped.
  */
 public record MigrationJournal(RunJournal journal) {
     /** A value of RUN_BEGUN: the brokers when the run began, separated by commas. */
@@ -116,7 +119,10 @@ public record MigrationJournal(RunJournal journal) {
         journal.recordIntent(JournalKey.migrationFlag(controller), Map.of("removed", "true"));
     }
 
-    /** Records that a node runs unchanged again, as a revert does, so that the run no longer counts it as left in its restart. */
+    /**
+     * Records that a node runs unchanged again, so that it no longer counts as interrupted. Like a revert, this completes a plain
+     * {@code RESTART}, which leaves the restart of the migration's own step not done.
+     */
     void recordRestartUndone(int nodeId) {
         if (journal.interruptedNodes().contains(nodeId)) {
             journal.recorderOf(Roll.Purpose.RESTART, nodeId).recordDone();
@@ -144,6 +150,7 @@ public record MigrationJournal(RunJournal journal) {
                 : Stream.of(recorded.split(",")).map(Integer::valueOf).collect(Collectors.toSet());
     }
 
+    /** Returns what the journal holds about the node's restart in that roll. */
     Restart restart(Roll.Purpose purpose, int nodeId) {
         return journal.node(nodeId).restart(purpose);
     }

@@ -17,7 +17,10 @@ record ReleaseImages(StatefulSets sets, KubernetesLifecycleBuilder settings) {
         sets.dryRun(set, nodeId, installEdit(set, nodeId, version, ImageHistory.NO_RUN));
     }
 
-    /** Without a pod, the release is that of the template's image, as in the node's status. */
+    /**
+     * Records the release that a run has found on the node as that of its pod's image. Without a pod, it is recorded for the template's
+     * image, as in the node's status.
+     */
     void recordRelease(NodeSet set, Fence fence, DetectedVersion found) {
         Optional<String> imageOfPod =
                 pod(set, found.nodeId()).flatMap(KafkaPod::template).map(KafkaContainerSpec::image);
@@ -29,6 +32,10 @@ record ReleaseImages(StatefulSets sets, KubernetesLifecycleBuilder settings) {
                         new ImageHistory(annotations).recordFoundRelease(imageOfPod.orElse(template.image()), found));
     }
 
+    /**
+     * At the start of a rollback, records {@code previous} as the release of the image that the upgrade has replaced. Writes nothing if no
+     * image was replaced, or if the history does not lack that release.
+     */
     void recordPreviousRelease(NodeSet set, int nodeId, Fence fence, KafkaVersion previous) {
         ImageHistory history = sets.history(set);
         if (history.formerImage().isEmpty() || !history.lacksPreviousRelease(sets.template(set, nodeId), previous)) {
@@ -41,6 +48,10 @@ record ReleaseImages(StatefulSets sets, KubernetesLifecycleBuilder settings) {
                 (template, annotations) -> new ImageHistory(annotations).recordPreviousRelease(template, previous));
     }
 
+    /**
+     * Returns the edit that gives the template the release's image. First, an image that an earlier run has introduced and that the pod
+     * runs stops being provisional, so that this run can return to it.
+     */
     private StatefulSets.Edit installEdit(NodeSet set, int nodeId, KafkaVersion version, String runId) {
         return (template, annotations) -> {
             ImageHistory history = new ImageHistory(annotations);
@@ -58,6 +69,10 @@ record ReleaseImages(StatefulSets sets, KubernetesLifecycleBuilder settings) {
         };
     }
 
+    /**
+     * Asks the user's function for the image, or else puts the release into the tag of the present image. Empty if that image's tags do not
+     * stand for Kafka releases, or if it is Bitnami's or pinned by a digest.
+     */
     private Optional<String> imageForRelease(KafkaVersion version, KafkaContainerSpec now, ImageHistory history) {
         if (settings.image != null) {
             return Optional.of(settings.image.apply(version));
