@@ -40,7 +40,8 @@ final class ElectionForecast {
                 }
             }
         }
-        return plan.withElections(elections.partitionsToElect.build().toArray()).withWarningsFirst(elections.warnings());
+        return plan.withElections(elections.partitionsToElect.build().toArray())
+                .withWarningsFirst(elections.warnings());
     }
 
     /**

@@ -181,7 +181,8 @@ public final class RunReporter {
      */
     public void reportStall(List<String> reasons) {
         stallReasons = Collections.disjoint(holdingReasons, reasons) ? reasons : List.of();
-        List<String> all = Stream.concat(holdingReasons.stream(), stallReasons.stream()).toList();
+        List<String> all =
+                Stream.concat(holdingReasons.stream(), stallReasons.stream()).toList();
         if (!all.equals(lastReportedReasons)) {
             lastReportedReasons = all;
             report(new ReassignmentEvent.Holding(all));

@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ThrottleKeeper {
     /** The remedy for a setting that stays on an offline broker. */
-    static final String OFFLINE_BROKER_REMEDY = ". The next run restores it once the broker is back. " + LostNodeRemedies.REMOVE_BROKER
-            + " Before Kafka 4.0, use a new journal after that.";
+    static final String OFFLINE_BROKER_REMEDY = ". The next run restores it once the broker is back. "
+            + LostNodeRemedies.REMOVE_BROKER + " Before Kafka 4.0, use a new journal after that.";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ThrottleKeeper.class);
 

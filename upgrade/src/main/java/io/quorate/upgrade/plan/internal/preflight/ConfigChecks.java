@@ -180,7 +180,8 @@ public final class ConfigChecks {
         List<String> failuresOfRequest =
                 EffectChecks.run(survey, request, requestedSettings).failures();
         EffectChecks effects = EffectChecks.run(survey, request, settingsWithEdits);
-        List<String> problemsWithEdits = Stream.of(effects.failures(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
+        List<String> problemsWithEdits = Stream.of(
+                        effects.failures(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
                 .flatMap(List::stream)
                 .toList();
         new SettingProblems(failuresOfRequest, problemsWithEdits).addTo(entries);
