@@ -4,7 +4,7 @@ package io.quorate.internal.file;
 import java.util.Set;
 
 /**
- * Public only for Quorate's own packages. Tells the lint and the Kubernetes lifecycle whether the files on a CSI volume that is declared in
+ * Tells the lint and the Kubernetes lifecycle whether the files on a CSI volume that is declared in
  * a pod's spec outlive the pod.
  */
 public final class InlineCsiVolumes {

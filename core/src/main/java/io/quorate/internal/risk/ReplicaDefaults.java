@@ -21,7 +21,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Judges edits of a topic's configs by the {@linkplain ClusterState#describedTopicDefaults() defaults that its brokers have described}.
- * This type is internal; it is public only because another Quorate package uses it.
  *
  * <p>Topic declarations, config changes and restores use it where the brokers' configs were not read. It only adds risks, and has no part
  * in the values that plans record, so that the facts of stored plans keep their meaning.
