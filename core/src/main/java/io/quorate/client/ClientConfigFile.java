@@ -4,6 +4,7 @@ package io.quorate.client;
 import io.quorate.client.internal.ApplicationFiles;
 import io.quorate.client.internal.ApplicationSettings;
 import io.quorate.client.internal.SettingsFormat;
+import io.quorate.internal.file.PropertiesEntry;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -66,6 +67,25 @@ public final class ClientConfigFile {
      */
     public static ClientConfigFile read(Path file) {
         return fromSettings(file, ApplicationFiles.readAlone(file, Map.of()), Map.of());
+    }
+
+    /**
+     * Reads a file as Kafka's tools read {@code --command-config}, for a tool of your own that adds settings before it connects. Otherwise
+     * call {@code Quorate.connect(Path)}, which also refuses the configuration file of an application.
+     *
+     * @param file a properties file, or a pipe
+     * @return the settings as they are written
+     * @throws UncheckedIOException if it cannot be read
+     * @throws IllegalArgumentException if it is too large or malformed, or its encoding would lose a setting
+     */
+    public static Map<String, String> readCommandConfig(Path file) {
+        try {
+            return PropertiesEntry.readCommandConfig(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(file + " could not be read: " + TextFile.describeReadFailure(e), e);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + " could not be read: " + e.getMessage(), e);
+        }
     }
 
     /**

@@ -11,7 +11,7 @@ import io.quorate.client.ConfiguredClient;
 import io.quorate.cluster.ClusterState;
 import io.quorate.examples.connection.Connection;
 import io.quorate.examples.connection.VisibilityOption;
-import io.quorate.internal.text.Lines;
+import io.quorate.examples.console.Terminal;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -136,7 +137,8 @@ public final class AuditClient implements Callable<Integer> {
                 .filter(line -> !line.startsWith(" ") || printedLines.add(line))
                 .toList();
         int repeated = lines.size() - newLines.size();
-        return Lines.joinBlocks(newLines) + "\n" + (repeated > 0 ? "  repeated lines omitted: " + repeated + "\n" : "");
+        return newLines.stream().map(line -> Terminal.printable(line) + "\n").collect(Collectors.joining())
+                + (repeated > 0 ? "  repeated lines omitted: " + repeated + "\n" : "");
     }
 
     private ClusterState observe() {

@@ -3,7 +3,7 @@ package io.quorate.examples.clients;
 
 import io.quorate.Quorate;
 import io.quorate.examples.connection.Connection;
-import io.quorate.internal.text.Text;
+import io.quorate.examples.console.Terminal;
 import io.quorate.result.OperationResult;
 import java.util.HashSet;
 import java.util.Set;
@@ -32,7 +32,7 @@ final class DeleteGroups implements Callable<Integer> {
     public Integer call() throws Exception {
         if (!yes) {
             System.out.println(
-                    Text.printable("Would delete " + ids + ". Nothing was changed. Add --yes to delete them."));
+                    Terminal.printable("Would delete " + ids + ". Nothing was changed. Add --yes to delete them."));
             return 0;
         }
         try (Quorate quorate = connection.connect()) {

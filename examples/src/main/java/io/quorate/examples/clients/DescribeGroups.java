@@ -5,10 +5,10 @@ import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.examples.connection.Connection;
+import io.quorate.examples.console.Terminal;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.group.GroupDescription;
-import io.quorate.internal.text.Text;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -51,7 +51,7 @@ final class DescribeGroups implements Callable<Integer> {
             Set<String> missing = new HashSet<>(ids);
             missing.removeAll(members.orElse(Map.of()).keySet());
             missing.forEach(id -> System.out.println(
-                    (members.isComplete() ? "No such group: " : "Could not read group ") + Text.printable(id)));
+                    (members.isComplete() ? "No such group: " : "Could not read group ") + Terminal.printable(id)));
             return missing.isEmpty() && members.isComplete() && commits.isComplete() ? 0 : 1;
         }
     }
@@ -60,7 +60,7 @@ final class DescribeGroups implements Callable<Integer> {
         group.value().ifPresent(one -> {
             System.out.printf(
                     "%s: %s, %s, coordinator %d, members: %d%n",
-                    Text.printable(id),
+                    Terminal.printable(id),
                     one.type(),
                     one.phase(),
                     one.coordinator(),
@@ -68,9 +68,11 @@ final class DescribeGroups implements Callable<Integer> {
             one.members()
                     .forEach(member -> System.out.printf(
                             "  %s on %s reads %s%n",
-                            Text.printable(member.clientId()), Text.printable(member.host()), member.assignment()));
+                            Terminal.printable(member.clientId()),
+                            Terminal.printable(member.host()),
+                            member.assignment()));
         });
-        group.gaps().forEach(gap -> System.out.println(Text.printable(id) + ": could not read " + gap.describe()));
+        group.gaps().forEach(gap -> System.out.println(Terminal.printable(id) + ": could not read " + gap.describe()));
     }
 
     private static void print(ConsumerGroup group) {

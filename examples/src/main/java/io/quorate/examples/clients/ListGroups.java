@@ -5,8 +5,8 @@ import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.examples.connection.Connection;
+import io.quorate.examples.console.Terminal;
 import io.quorate.group.ListedGroup;
-import io.quorate.internal.text.Text;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -26,10 +26,10 @@ final class ListGroups implements Callable<Integer> {
                     .values()
                     .forEach(group -> System.out.printf(
                             "%-40s %-10s %-12s %s%n",
-                            Text.printable(group.groupId()),
+                            Terminal.printable(group.groupId()),
                             group.type(),
                             group.phase(),
-                            Text.printable(group.protocol())));
+                            Terminal.printable(group.protocol())));
             groups.gaps().stream().map(Gap::describe).forEach(gap -> System.out.println("Could not read " + gap));
             return groups.isComplete() ? 0 : 1;
         }

@@ -5,14 +5,10 @@ import io.quorate.Quorate;
 import io.quorate.QuorateConnector;
 import io.quorate.client.AdminPreset;
 import io.quorate.client.ClientConfig;
-import io.quorate.internal.connection.ClientSettings;
-import io.quorate.internal.file.PropertiesEntry;
-import io.quorate.internal.file.TextFile;
+import io.quorate.client.ClientConfigFile;
 import io.quorate.observe.ConnectionDiagnosis;
-import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +28,10 @@ import picocli.CommandLine.Spec;
  */
 public final class Connection {
     private static final String CLIENT_ID = "quorate-examples";
+    private static final String BOOTSTRAP = "bootstrap.servers";
+    private static final String REQUEST_TIMEOUT = "request.timeout.ms";
     private static final String API_TIMEOUT = "default.api.timeout.ms";
+    private static final int MAX_CALL_TIMEOUT_MILLIS = 10_000;
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
@@ -62,7 +61,7 @@ public final class Connection {
      * @throws ParameterException if there are properties for a client, and no cluster
      */
     public boolean isGiven() {
-        if (bootstrapServers == null && commandConfig != null && !file().containsKey(ClientSettings.BOOTSTRAP)) {
+        if (bootstrapServers == null && commandConfig != null && !file().containsKey(BOOTSTRAP)) {
             throw bad("--command-config requires --bootstrap-servers, unless the file has bootstrap.servers");
         }
         return bootstrapServers != null || commandConfig != null;
@@ -95,7 +94,7 @@ public final class Connection {
     public Quorate connect(QuorateConnector connector) {
         Map<String, String> settings = new HashMap<>(file());
         settings.putIfAbsent("client.id", CLIENT_ID);
-        settings.put(ClientSettings.BOOTSTRAP, servers());
+        settings.put(BOOTSTRAP, servers());
         attemptedSettings = settings;
         try {
             return connector.connect(settings);
@@ -122,7 +121,7 @@ public final class Connection {
     }
 
     private String servers() {
-        String servers = bootstrapServers == null ? file().get(ClientSettings.BOOTSTRAP) : bootstrapServers;
+        String servers = bootstrapServers == null ? file().get(BOOTSTRAP) : bootstrapServers;
         if (servers == null || servers.isBlank()) {
             throw bad("Missing option: --bootstrap-servers");
         }
@@ -131,38 +130,31 @@ public final class Connection {
 
     private Map<String, Object> settings(ClientConfig.Builder preset) {
         Map<String, Object> settings = new HashMap<>(preset.build().asMap());
-        // Half of the default call timeout, so that a call can try another broker if the first one hangs.
-        settings.put("request.timeout.ms", "5000");
-        if (commandConfig == null) {
-            return settings;
+        if (commandConfig != null) {
+            // The client refuses timeouts that do not fit together, so ours give way to those of the file.
+            settings.keySet()
+                    .removeAll(List.of(API_TIMEOUT, REQUEST_TIMEOUT, "metadata.recovery.rebootstrap.trigger.ms"));
+            settings.putAll(file());
+            settings.put(BOOTSTRAP, servers());
         }
-        Duration usual = Duration.ofMillis(Long.parseLong(String.valueOf(settings.get(API_TIMEOUT))));
-        // The client refuses timeouts that do not fit together, so ours give way to those of the file.
-        settings.keySet()
-                .removeAll(List.of(API_TIMEOUT, "request.timeout.ms", "metadata.recovery.rebootstrap.trigger.ms"));
-        settings.putAll(file());
-        settings.put(ClientSettings.BOOTSTRAP, servers());
-        try {
-            ClientSettings stated = new ClientSettings(settings);
-            Duration timeout = stated.callTimeout(usual);
-            Map<String, Object> fitting = stated.forAdmin(Collections.min(List.of(timeout, Duration.ofSeconds(10))));
-            fitting.merge(API_TIMEOUT, (int) timeout.toMillis(), (one, other) -> Math.max((int) one, (int) other));
-            return fitting;
-        } catch (IllegalArgumentException e) {
-            throw bad("--command-config " + commandConfig + ": " + e.getMessage());
+        if (!file().containsKey(REQUEST_TIMEOUT)) {
+            // Half of the call timeout, so that a call can try another broker if the first one hangs.
+            String stated = file().getOrDefault(API_TIMEOUT, "").strip();
+            int callTimeout = stated.matches("\\d{1,9}")
+                    ? Math.min(Integer.parseInt(stated), MAX_CALL_TIMEOUT_MILLIS)
+                    : MAX_CALL_TIMEOUT_MILLIS;
+            settings.put(REQUEST_TIMEOUT, Math.max(1, callTimeout / 2));
         }
+        return settings;
     }
 
     /** Reads the file once, because it may be a pipe. */
     private Map<String, String> file() {
         if (file == null) {
             try {
-                file = commandConfig == null ? Map.of() : PropertiesEntry.readCommandConfig(commandConfig);
-            } catch (IOException e) {
-                throw bad(
-                        "--command-config " + commandConfig + " could not be read: " + TextFile.describeReadFailure(e));
-            } catch (IllegalArgumentException e) {
-                throw bad("--command-config " + commandConfig + " could not be read: " + e.getMessage());
+                file = commandConfig == null ? Map.of() : ClientConfigFile.readCommandConfig(commandConfig);
+            } catch (UncheckedIOException | IllegalArgumentException e) {
+                throw bad("--command-config " + e.getMessage());
             }
         }
         return file;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.console;
 
-import io.quorate.internal.text.Text;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityListener;
 import java.io.PrintStream;
@@ -39,7 +38,7 @@ public final class ProgressBar implements DurabilityListener {
                         bar(overall(at, 1)),
                         Math.round(100 * overall(at, 1)),
                         at.step().describe(),
-                        Text.duration(finished.took()));
+                        Terminal.duration(finished.took()));
             }
             case DurabilityEvent.StepWaiting _ -> {}
         }

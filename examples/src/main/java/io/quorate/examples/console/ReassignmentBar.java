@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.console;
 
-import io.quorate.internal.text.Text;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentListener;
@@ -90,6 +89,6 @@ public final class ReassignmentBar implements ReassignmentListener {
     }
 
     private static String left(Duration eta) {
-        return ", about " + Text.elapsed(eta) + " left";
+        return ", about " + Terminal.elapsed(eta) + " left";
     }
 }

@@ -14,7 +14,6 @@ import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.LagTime;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.health.monitor.HealthSnapshot;
-import io.quorate.internal.document.JsonObject;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -158,10 +157,10 @@ final class HealthAnswers {
         return JsonObject.of("id", group.groupId())
                 .put("status", group.status())
                 .put("reason", group.reason())
-                .put("maxLag", group.maxLag())
-                .put(
+                .putIfPresent("maxLag", group.maxLag().stream().boxed().findFirst())
+                .putIfPresent(
                         "lag",
                         group.lag().filter(sum -> group.maxLag().isPresent()).map(LagSum::offsets))
-                .put("behind", group.behind().map(LagTime::describe));
+                .putIfPresent("behind", group.behind().map(LagTime::describe));
     }
 }

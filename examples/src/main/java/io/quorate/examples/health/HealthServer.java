@@ -4,7 +4,6 @@ package io.quorate.examples.health;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.quorate.internal.json.JsonWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -40,9 +39,13 @@ final class HealthServer implements AutoCloseable {
         http.createContext("/metrics", exchange -> send(exchange, OK, "text/plain; version=0.0.4", registry.scrape()));
         http.createContext(
                 "/health",
-                exchange ->
-                        send(exchange, answers.isGood() ? OK : UNAVAILABLE, JSON, JsonWriter.line(answers.health())));
-        http.createContext("/state", exchange -> send(exchange, OK, JSON, JsonWriter.line(answers.page())));
+                exchange -> send(
+                        exchange,
+                        answers.isGood() ? OK : UNAVAILABLE,
+                        JSON,
+                        answers.health().toJson()));
+        http.createContext(
+                "/state", exchange -> send(exchange, OK, JSON, answers.page().toJson()));
         http.createContext("/", exchange -> {
             boolean found = exchange.getRequestURI().getPath().equals("/");
             send(exchange, found ? OK : NOT_FOUND, "text/html", found ? page : new byte[0]);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.offline;
 
-import io.quorate.internal.file.CsvTable;
 import io.quorate.reassignment.json.PartitionAssignment;
+import io.quorate.reassignment.json.PlacementCsv;
 import io.quorate.reassignment.json.ReassignmentJsonException;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
@@ -10,12 +10,7 @@ import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +30,13 @@ final class ClusterFiles {
 
     ReplicaMap read() throws IOException {
         requireReadable("--before", assignment);
-        List<PlacementBroker> brokers = parse("--racks", racks, file -> brokers());
+        List<PlacementBroker> brokers = parse("--racks", racks, PlacementCsv::readBrokers);
+        if (brokers.isEmpty()) {
+            throw new BadInput("--racks " + racks + ": lists no brokers. Expected lines of broker,rack");
+        }
         PartitionAssignment.Sizes bytes = PartitionAssignment.Sizes.UNKNOWN;
         if (sizes != null) {
-            bytes = parse("--sizes", sizes, ClusterFiles::sizes);
+            bytes = parse("--sizes", sizes, PlacementCsv::readSizes);
         }
         try {
             return PartitionAssignment.read(assignment).toReplicaMap(brokers, bytes);
@@ -65,31 +63,5 @@ final class ClusterFiles {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new BadInput(option + " " + file + ": not a readable file");
         }
-    }
-
-    private List<PlacementBroker> brokers() throws IOException {
-        Map<Integer, PlacementBroker> found = new TreeMap<>();
-        new CsvTable(racks, "broker,rack").forEach(row -> {
-            int id = (int) row.integer("broker", Integer.MAX_VALUE);
-            String rack = row.text("rack");
-            if (found.put(id, PlacementBroker.available(id, rack.isEmpty() ? null : rack)) != null) {
-                throw new IllegalArgumentException("broker " + id + " is listed twice");
-            }
-        });
-        if (found.isEmpty()) {
-            throw new BadInput("--racks " + racks + ": lists no brokers. Expected lines of broker,rack");
-        }
-        return new ArrayList<>(found.values());
-    }
-
-    private static PartitionAssignment.Sizes sizes(Path file) throws IOException {
-        Map<TopicPartition, Long> found = new HashMap<>();
-        new CsvTable(file, "topic,partition,bytes").forEach(row -> {
-            TopicPartition partition = row.partition();
-            if (found.put(partition, row.integer("bytes", Long.MAX_VALUE / 1_000_000)) != null) {
-                throw new IllegalArgumentException(partition + " is listed twice");
-            }
-        });
-        return (topic, partition) -> found.getOrDefault(new TopicPartition(topic, partition), ReplicaMap.UNKNOWN_SIZE);
     }
 }

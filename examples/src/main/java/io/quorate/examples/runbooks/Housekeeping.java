@@ -4,9 +4,9 @@ package io.quorate.examples.runbooks;
 import io.quorate.Quorate;
 import io.quorate.cluster.Observed;
 import io.quorate.examples.connection.Connection;
+import io.quorate.examples.console.Terminal;
 import io.quorate.group.GroupPhase;
 import io.quorate.group.ListedGroup;
-import io.quorate.internal.text.Text;
 import io.quorate.topic.apply.RecordDeletionPlan;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +81,7 @@ final class Housekeeping implements Callable<Integer> {
                 success &= printGapsAndCheckComplete(groups);
                 leftovers = withoutMembers(groups, prefix);
                 System.out.println(
-                        Text.printable("Will delete these groups and their committed offsets: " + leftovers));
+                        Terminal.printable("Will delete these groups and their committed offsets: " + leftovers));
             }
             System.out.println("Will elect the preferred leaders.");
             if (!yes) {

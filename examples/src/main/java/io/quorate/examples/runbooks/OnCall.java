@@ -3,7 +3,7 @@ package io.quorate.examples.runbooks;
 
 import io.quorate.Quorate;
 import io.quorate.examples.connection.Connection;
-import io.quorate.internal.text.Text;
+import io.quorate.examples.console.Terminal;
 import io.quorate.records.CopyResult;
 import io.quorate.records.ReadResult;
 import io.quorate.records.RecordQuery;
@@ -74,7 +74,7 @@ final class OnCall implements Callable<Integer> {
             records.last(letters, 5)
                     .records()
                     .forEach(letter -> System.out.println(
-                            Text.printable("Dead letter at " + Instant.ofEpochMilli(letter.timestamp())
+                            Terminal.printable("Dead letter at " + Instant.ofEpochMilli(letter.timestamp())
                                     + ", partition " + letter.partition() + ", offset " + letter.offset() + ", key "
                                     + letter.key())));
             System.out.println(found.describe().stripTrailing());

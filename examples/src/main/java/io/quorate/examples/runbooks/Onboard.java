@@ -7,9 +7,13 @@ import io.quorate.access.AccessGrant;
 import io.quorate.access.AccessRole;
 import io.quorate.access.apply.AccessOperations;
 import io.quorate.examples.connection.Connection;
-import io.quorate.internal.file.TextFile;
+import java.io.CharConversionException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +36,9 @@ import picocli.CommandLine.Spec;
                 + " of the user's name.",
         mixinStandardHelpOptions = true)
 final class Onboard implements Callable<Integer> {
+    /** The file may be a pipe or a device that never ends. */
+    private static final int MAX_PASSWORD_FILE_BYTES = 32 << 20;
+
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -115,15 +122,23 @@ final class Onboard implements Callable<Integer> {
 
     /** No message names the file, in case somebody has given the password in its place. */
     private String password(Path file) {
-        try {
-            List<String> lines =
-                    TextFile.decode(TextFile.readBytes(file)).lines().toList();
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_PASSWORD_FILE_BYTES);
+            if (in.read() >= 0) {
+                throw new CharConversionException();
+            }
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+            List<String> lines = text.replaceFirst("^\uFEFF", "").lines().toList();
             if (lines.size() != 1 || lines.getFirst().isBlank()) {
                 throw Runbooks.bad(spec, "--password-file must have exactly one line, with the password");
             }
             return lines.getFirst();
         } catch (CharacterCodingException _) {
-            throw Runbooks.bad(spec, "--password-file could not be read: " + TextFile.NOT_UTF_8);
+            throw Runbooks.bad(
+                    spec, "--password-file could not be read: it is not valid UTF-8. Save the file as UTF-8");
         } catch (IOException e) {
             throw Runbooks.bad(
                     spec, "--password-file could not be read: " + e.getClass().getSimpleName());

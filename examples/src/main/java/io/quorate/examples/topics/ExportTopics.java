@@ -8,14 +8,14 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.examples.connection.Connection;
 import io.quorate.examples.connection.PartialOutput;
 import io.quorate.examples.connection.VisibilityOption;
-import io.quorate.internal.file.TextFile;
-import io.quorate.internal.text.Text;
-import io.quorate.internal.yaml.YamlLoader;
+import io.quorate.examples.console.Terminal;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.yaml.ClusterPolicyFile;
 import io.quorate.topic.yaml.TopicPolicyFileException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,6 +50,7 @@ import picocli.CommandLine.Option;
         })
 public final class ExportTopics implements Callable<Integer> {
     private static final String PARTIAL_MARK = "# PARTIAL EXPORT";
+    private static final int MAX_EXPORT_BYTES = 32 << 20;
 
     /** Without the reasons, whose text can differ between two exports of the same state. */
     private static final String PARTIAL = PARTIAL_MARK + """
@@ -108,8 +110,8 @@ public final class ExportTopics implements Callable<Integer> {
         } else {
             isWritten = writeFile(out, policy, text, isComplete);
         }
-        topics.leftOut().stream().map(Text::printable).forEach(System.err::println);
-        access.leftOut().stream().map(Text::printable).forEach(System.err::println);
+        topics.leftOut().stream().map(Terminal::printable).forEach(System.err::println);
+        access.leftOut().stream().map(Terminal::printable).forEach(System.err::println);
         return isComplete && isWritten ? 0 : 1;
     }
 
@@ -161,8 +163,13 @@ public final class ExportTopics implements Callable<Integer> {
         if (!Files.isRegularFile(file)) {
             return false;
         }
-        try {
-            String text = YamlLoader.decode(TextFile.readBytes(file));
+        // A shell may have saved the output as UTF-16.
+        try (InputStream bytes = Files.newInputStream(file);
+                Reader reader = new YamlUnicodeReader(bytes)) {
+            if (Files.size(file) > MAX_EXPORT_BYTES) {
+                return true;
+            }
+            String text = reader.readAllAsString();
             return !text.isBlank() && !text.startsWith(PARTIAL_MARK);
         } catch (IOException _) {
             return true;
