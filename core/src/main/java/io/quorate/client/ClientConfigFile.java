@@ -5,6 +5,7 @@ import io.quorate.client.internal.ApplicationFiles;
 import io.quorate.client.internal.ApplicationSettings;
 import io.quorate.client.internal.SettingsFormat;
 import io.quorate.internal.file.PropertiesEntry;
+import io.quorate.internal.file.TextFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -79,13 +80,7 @@ public final class ClientConfigFile {
      * @throws IllegalArgumentException if it is too large or malformed, or its encoding would lose a setting
      */
     public static Map<String, String> readCommandConfig(Path file) {
-        try {
-            return PropertiesEntry.readCommandConfig(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(file + " could not be read: " + TextFile.describeReadFailure(e), e);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(file + " could not be read: " + e.getMessage(), e);
-        }
+        return TextFile.withNameInErrors(file, () -> PropertiesEntry.readCommandConfig(file));
     }
 
     /**

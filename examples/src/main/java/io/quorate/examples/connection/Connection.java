@@ -154,7 +154,7 @@ public final class Connection {
             try {
                 file = commandConfig == null ? Map.of() : ClientConfigFile.readCommandConfig(commandConfig);
             } catch (UncheckedIOException | IllegalArgumentException e) {
-                throw bad("--command-config " + e.getMessage());
+                throw bad("--command-config: " + e.getMessage());
             }
         }
         return file;

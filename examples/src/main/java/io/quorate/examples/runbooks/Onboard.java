@@ -131,6 +131,9 @@ final class Onboard implements Callable<Integer> {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
+            if (text.indexOf(0) >= 0) {
+                throw new CharacterCodingException(); // UTF-16 without a byte order mark
+            }
             List<String> lines = text.replaceFirst("^\uFEFF", "").lines().toList();
             if (lines.size() != 1 || lines.getFirst().isBlank()) {
                 throw Runbooks.bad(spec, "--password-file must have exactly one line, with the password");
