@@ -25,4 +25,15 @@ public sealed interface TopicMapping permits SameTopicNames, PrefixedTopicNames 
     static TopicMapping prefixedWith(String alias) {
         return new PrefixedTopicNames(alias + ".");
     }
+
+    /**
+     * Returns the mapping of MirrorMaker's {@code DefaultReplicationPolicy} with another {@code replication.policy.separator}.
+     *
+     * @param alias the source cluster's alias in MirrorMaker
+     * @param separator what stands between the alias and the name of a topic
+     * @return a mapping that turns {@code orders} into {@code source_orders} for the alias {@code source} and the separator {@code _}
+     */
+    static TopicMapping prefixedWith(String alias, String separator) {
+        return new PrefixedTopicNames(alias + separator);
+    }
 }

@@ -155,4 +155,10 @@ class CutoverCheckTest {
                 .isEqualTo(Clusters.NOW);
         assertThat(new SeenCluster(later)).hasToString("SeenCluster later at 2026-11-20T12:00:09Z");
     }
+
+    @Test
+    void aMirrorMayHaveAnotherSeparatorThanADot() {
+        assertThat(TopicMapping.prefixedWith("source", "_").targetName("orders"))
+                .isEqualTo("source_orders");
+    }
 }
