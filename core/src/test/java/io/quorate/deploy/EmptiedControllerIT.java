@@ -151,9 +151,13 @@ class EmptiedControllerIT {
     private void found(Platform platform, QuorumKind kind) throws IOException {
         ClusterTopologyBuilder topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
                 .release(KafkaDistribution.CURRENT)
-                .quorum(kind);
+                .quorum(kind)
+                // Without a quorum, a starting broker exits after a minute. Both platforms restart it, but these containers do not.
+                .property("initial.broker.registration.timeout.ms", String.valueOf(Integer.MAX_VALUE));
         for (int nodeId : NODES) {
             TopologyNode node = TopologyNode.combined(nodeId)
+                    // The pods share an address, so their ports differ, which needs a StatefulSet for each.
+                    .rack("rack-" + nodeId)
                     .bindAddress("127.0.0.1")
                     .port("CLIENT", RenderedCluster.freePort())
                     .port("CONTROLLER", RenderedCluster.freePort())
