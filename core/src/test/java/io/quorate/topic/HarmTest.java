@@ -68,7 +68,7 @@ class HarmTest {
                 "cleanupPolicy: 'compact,delete' | cleanup.policy | compact | false",
                 "cleanupPolicy: compact | cleanup.policy | compact,delete | true",
                 "cleanupPolicy: delete | cleanup.policy | compact | true",
-                "configs: {cleanup.policy: compacted} | cleanup.policy | compact | true",
+                "configs: {cleanup.policy: archive} | cleanup.policy | compact | true",
                 "configs: {cleanup.policy: 'delete , compact'} | cleanup.policy | compact | false",
                 "minInSyncReplicas: 2 | min.insync.replicas | 1 | true",
                 "minInSyncReplicas: 1, exact: true | min.insync.replicas | 2 | false",

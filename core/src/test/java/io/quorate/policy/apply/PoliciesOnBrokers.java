@@ -57,7 +57,7 @@ public final class PoliciesOnBrokers {
     public void aPlanLeavesOutWhatBrokersWouldReject() {
         create(List.of(new NewTopic("checked.old", 1, (short) 1)));
         ClusterPolicy invalid = file("""
-                checked.a: {configs: {cleanup.policy: compacted}}, checked.b: {configs: {retention.mss: 1}},
+                checked.a: {configs: {cleanup.policy: archive}}, checked.b: {configs: {retention.mss: 1}},
                 checked.c: {configs: {segment.bytes: 1000}}, checked.d: {replicationFactor: 3},
                 checked.old: {configs: {segment.bytes: 1000}}""");
         ClusterPolicy onlyBrokersKnow = file("checked.tiered: {configs: {remote.storage.enable: true}}");
