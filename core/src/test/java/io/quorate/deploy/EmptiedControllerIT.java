@@ -152,7 +152,8 @@ class EmptiedControllerIT {
         ClusterTopologyBuilder topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
                 .release(KafkaDistribution.CURRENT)
                 .quorum(kind)
-                // Without a quorum, a starting broker exits after a minute. Both platforms restart it, but these containers do not.
+                // Without a quorum, a starting broker exits after a minute. Both platforms restart it, but these
+                // containers do not.
                 .property("initial.broker.registration.timeout.ms", String.valueOf(Integer.MAX_VALUE));
         for (int nodeId : NODES) {
             TopologyNode node = TopologyNode.combined(nodeId)
