@@ -46,7 +46,10 @@ final class ReadmeExample {
 
     static void checkAtStartUp() {
         // start-up begin
-        TopicPolicy orders = TopicPolicy.named("orders").partitions(12).build();
+        TopicPolicy orders = TopicPolicy.named("orders")
+                .partitions(12)
+                .retention(Duration.ofDays(7))
+                .build();
         TopicPolicies policies = TopicPolicies.builder().topic(orders).build();
 
         try (Quorate quorate = Quorate.connect("kafka-1:9092,kafka-2:9092")) {
