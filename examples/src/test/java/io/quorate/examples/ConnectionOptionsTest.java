@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,18 @@ class ConnectionOptionsTest {
 
             connection.connect().close();
             Admin.create(connection.settings()).close(Duration.ZERO);
+        }
+    }
+
+    @Test
+    void aRequestGetsHalfOfTheCallTimeoutAndZeroCountsAsNotStated(@TempDir Path directory) throws IOException {
+        Map<String, Integer> requestTimeoutByStated = Map.of("0", 5000, "3000", 1500, "+3000", 1500, "90000", 5000);
+        for (Map.Entry<String, Integer> expected : requestTimeoutByStated.entrySet()) {
+            Path file =
+                    Files.writeString(directory.resolve("client.conf"), "default.api.timeout.ms=" + expected.getKey());
+            Connection connection = parse("--bootstrap-server", ADDRESS, "--command-config", file.toString());
+
+            assertThat(connection.settings()).containsEntry("request.timeout.ms", expected.getValue());
         }
     }
 

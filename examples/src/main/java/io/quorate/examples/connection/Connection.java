@@ -140,7 +140,8 @@ public final class Connection {
         if (!file().containsKey(REQUEST_TIMEOUT)) {
             // Half of the call timeout, so that a call can try another broker if the first one hangs.
             String stated = file().getOrDefault(API_TIMEOUT, "").strip();
-            int callTimeout = stated.matches("\\d{1,9}")
+            // As in the library, a timeout of 0 counts as not stated.
+            int callTimeout = stated.matches("\\+?0*[1-9]\\d{0,8}")
                     ? Math.min(Integer.parseInt(stated), MAX_CALL_TIMEOUT_MILLIS)
                     : MAX_CALL_TIMEOUT_MILLIS;
             settings.put(REQUEST_TIMEOUT, Math.max(1, callTimeout / 2));
