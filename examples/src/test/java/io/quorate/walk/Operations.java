@@ -481,7 +481,7 @@ final class Operations {
         // Kafka 3.8 can lose records of such a replica when it changes its log dir. The rules still check that none is
         // lost.
         if (world.choice.release().major() == 3 && world.choice.release().minor() == 8) {
-            builder.allowDataLossOn(Set.copyOf(World.BROKERS));
+            builder.allowUnsafeLogDirMovesOn(Set.copyOf(World.BROKERS));
         }
         ReassignmentRequest request = builder.build();
         var operation = new Operation<>(

@@ -85,7 +85,7 @@ class WalkIT {
             Step step = new Step(world, new Random(1), story);
             var request = ReassignmentRequest.builder(ReassignmentGoal.explicitTarget(
                             new TargetReplicas(STALLED.topic(), 0, List.of(STALLED.brokerId()), List.of(target))))
-                    .allowDataLossOn(Set.of(STALLED.brokerId()))
+                    .allowUnsafeLogDirMovesOn(Set.of(STALLED.brokerId()))
                     .build();
             var move = new Operation<>(
                     "move",
