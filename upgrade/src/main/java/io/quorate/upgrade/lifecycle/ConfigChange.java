@@ -24,14 +24,15 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
     public static final ConfigChange NONE = new ConfigChange(new TreeMap<>(), new TreeSet<>());
 
     /**
-     * Copies and validates the components. Prefer {@link #of}: this constructor also takes the malformed settings that a node or a stored
-     * plan may have.
+     * Copies and validates the components.
      *
-     * @throws IllegalArgumentException if a key is both set and unset
+     * @throws IllegalArgumentException for the same mistakes as {@link #of}
      */
     public ConfigChange {
         set = Collections.unmodifiableSortedMap(new TreeMap<>(set));
         unset = Collections.unmodifiableSortedSet(new TreeSet<>(unset));
+        set.forEach(Secrets::requireNoMisplacedSecret);
+        unset.forEach(key -> Secrets.requireNoMisplacedSecret(key, ""));
         Set<String> both = new TreeSet<>(set.keySet());
         both.retainAll(unset);
         if (!both.isEmpty()) {
@@ -49,8 +50,6 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
      *     store it: in a key, in the default of a shell variable, or in the place of a path
      */
     public static ConfigChange of(Map<String, String> set, Set<String> unset) {
-        set.forEach(Secrets::requireNoMisplacedSecret);
-        unset.forEach(key -> Secrets.requireNoMisplacedSecret(key, ""));
         return new ConfigChange(new TreeMap<>(set), new TreeSet<>(unset));
     }
 

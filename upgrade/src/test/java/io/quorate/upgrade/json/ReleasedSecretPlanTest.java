@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.upgrade.plan.UpgradePlan;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,5 +36,17 @@ class ReleasedSecretPlanTest {
                         .containsExactly(List.of(2), List.of(3), List.of(1));
             });
         }
+    }
+
+    @Test
+    void opensWithAMisplacedSecretThatANewChangeRefuses() throws IOException {
+        String misplaced = "${STORE_PASSWORD:-sample-only}";
+        String stored = ReleasedFile.of("c83581d/upgrade-plan-2.json").text().replace("[hidden]", misplaced);
+
+        UpgradePlan plan =
+                UpgradePlanJson.read(new ByteArrayInputStream(stored.getBytes(StandardCharsets.UTF_8)), Map.of());
+
+        assertThat(plan.request().change().set()).containsExactly(Map.entry("ssl.truststore.password", misplaced));
+        assertThat(plan.change(plan.rolls().getFirst(), 1).set()).containsValue(misplaced);
     }
 }

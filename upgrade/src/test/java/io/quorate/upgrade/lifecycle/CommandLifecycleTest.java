@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.quorate.upgrade.lifecycle.internal.WriteRefusedException;
+import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -16,8 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -170,8 +169,8 @@ class CommandLifecycleTest {
                 .withMessageContaining("a.password=[hidden]")
                 .withMessageNotContaining("hunter2");
         assertThatExceptionOfType(LifecycleException.class)
-                .isThrownBy(() -> lifecycle.applyConfig(
-                        FENCE, 1, new ConfigChange(new TreeMap<>(Map.of("a.password=hunter2", "")), new TreeSet<>())))
+                .isThrownBy(() ->
+                        lifecycle.applyConfig(FENCE, 1, Changes.unchecked(Map.of("a.password=hunter2", ""), Set.of())))
                 .withMessageNotContaining("hunter2");
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.quorate.cluster.Endpoint;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.Changes;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +33,7 @@ class MisplacedSecretsTest {
                 () -> ConfigChange.setting(key, value).describe(),
                 () -> ConfigChange.of(Map.of("num.io.threads", "8", key, value), Set.of())
                         .describe(),
+                () -> new ConfigChange(new TreeMap<>(Map.of(key, value)), new TreeSet<>()).describe(),
                 () -> migration.brokerSetting(key, value),
                 () -> migration.controllerSetting(key, value))) {
             assertThatIllegalArgumentException().isThrownBy(way).withMessageNotContaining("hunter2");
@@ -59,8 +61,7 @@ class MisplacedSecretsTest {
 
     @Test
     void aChangeThatAnEarlierReleaseHasStoredStillMakesARequest() {
-        ConfigChange stored =
-                new ConfigChange(new TreeMap<>(Map.of("ssl.key.password", "${KEY_PASSWORD:-old}")), new TreeSet<>());
+        ConfigChange stored = Changes.unchecked(Map.of("ssl.key.password", "${KEY_PASSWORD:-old}"), Set.of());
 
         assertThat(UpgradeRequest.restart().change(stored).build().change()).isEqualTo(stored);
     }

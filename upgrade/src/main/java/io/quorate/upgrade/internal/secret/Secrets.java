@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -41,6 +42,9 @@ public final class Secrets {
     /** Matches {@code name=} before a value. The groups are the name and the first word of the value. */
     private static final Pattern ASSIGNMENT = Pattern.compile("(?<![\\w.-])([\\w.-]++)\\s*=\\s*(?=(\\S+))");
 
+    /** Bound within {@link #acceptingMisplacedSecrets}. */
+    private static final ScopedValue<Boolean> ACCEPTS_MISPLACED_SECRETS = ScopedValue.newInstance();
+
     private final SortedMap<String, String> values = new TreeMap<>();
 
     public Secrets(Map<String, String> settings) {
@@ -61,6 +65,9 @@ public final class Secrets {
      * @throws IllegalArgumentException if the setting is one of those
      */
     public static void requireNoMisplacedSecret(String key, String value) {
+        if (ACCEPTS_MISPLACED_SECRETS.isBound()) {
+            return;
+        }
         if (key.contains("=")) {
             throw new IllegalArgumentException("Invalid config change: the key that begins with "
                     + key.substring(0, key.indexOf('=')) + " contains \"=\". Give the key and the value separately.");
@@ -78,6 +85,14 @@ public final class Secrets {
                     "Invalid config change: " + key
                             + " takes the path of a file, but the value is a secret. A private key belongs in ssl.keystore.key.");
         }
+    }
+
+    /**
+     * Calls a constructor without {@link #requireNoMisplacedSecret}, for settings that a node or a stored plan already has. A record cannot
+     * have a second constructor that bypasses the checks of its public one.
+     */
+    public static <T> T acceptingMisplacedSecrets(Supplier<T> constructor) {
+        return ScopedValue.where(ACCEPTS_MISPLACED_SECRETS, true).call(constructor::get);
     }
 
     /** Whether a setting may hold a secret. The key may have the prefix of a role or a node, such as {@code broker/} or {@code 2/}. */

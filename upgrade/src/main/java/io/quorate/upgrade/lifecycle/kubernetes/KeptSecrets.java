@@ -4,14 +4,14 @@ package io.quorate.upgrade.lifecycle.kubernetes;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.quorate.internal.config.SecretKeys;
 import io.quorate.upgrade.internal.secret.Secrets;
-import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.internal.Changes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Keeps literal secrets out of the saved copies of settings. No change touches them, so a restore takes them from the current settings.
@@ -60,9 +60,7 @@ final class KeptSecrets {
         Map<String, String> hidden = new TreeMap<>(PropertiesLines.settings(file));
         hidden.entrySet().removeIf(setting -> !SecretKeys.isKnownSecret(setting.getKey(), setting.getValue()));
         hidden.replaceAll((key, value) -> Secrets.HIDDEN);
-        return hidden.isEmpty()
-                ? file
-                : PropertiesLines.apply(new ConfigChange(new TreeMap<>(hidden), new TreeSet<>()), file);
+        return hidden.isEmpty() ? file : PropertiesLines.apply(Changes.unchecked(hidden, Set.of()), file);
     }
 
     static String restore(String kept, String current) {

@@ -5,6 +5,7 @@ import io.quorate.internal.file.DataFile;
 import io.quorate.internal.file.PropertiesEntry;
 import io.quorate.internal.file.PropertiesEntryFormat;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.internal.Changes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,6 @@ final class PropertiesLines {
         values.keySet().retainAll(keys);
         Set<String> removed = new TreeSet<>(keys);
         removed.removeAll(values.keySet());
-        return apply(new ConfigChange(new TreeMap<>(values), new TreeSet<>(removed)), text);
+        return apply(Changes.unchecked(values, removed), text);
     }
 }

@@ -34,11 +34,11 @@ public final class Changes {
     private Changes() {}
 
     /**
-     * Returns a change of settings that come from a node or from a stored plan. {@link ConfigChange#of} refuses a user's malformed settings,
+     * Returns a change of settings that come from a node or from a stored plan. {@link ConfigChange} refuses a user's malformed settings,
      * but those that exist must not keep a plan from opening, or a node from being reverted.
      */
     public static ConfigChange unchecked(Map<String, String> set, Set<String> unset) {
-        return new ConfigChange(new TreeMap<>(set), new TreeSet<>(unset));
+        return Secrets.acceptingMisplacedSecrets(() -> ConfigChange.of(set, unset));
     }
 
     /** Combines two changes. Where they name the same key, the second wins. */
