@@ -50,6 +50,8 @@ class RotatedPasswordIT {
     private static final Duration FIRST_FAILURES = Duration.ofSeconds(20);
     /** The rest of the outage overlaps two periods of the back-off, and a restart may test another broker in each. */
     private static final int MAX_LATER_FAILURES = 4;
+    /** Ten lock a strict account, and the next attempt of a run still falls within the first minute. */
+    private static final int MAX_FAILURES = 8;
     /** Ends shortly before the fourth attempt of a run, which then finds the password restored. */
     private static final Duration OUTAGE = Duration.ofSeconds(55);
 
@@ -102,11 +104,11 @@ class RotatedPasswordIT {
                                 .get())
                         .isNotEmpty());
 
-                long failedLogins = laterFailedLoginsOfOutage("mover", client);
+                FailedLogins failedLogins = failedLoginsOfOutage("mover", client);
 
                 move.throttle(DataRate.ofMegabytesPerSecond(100));
                 move.await(LIMIT).requireSuccess();
-                assertThat(failedLogins).isLessThanOrEqualTo(MAX_LATER_FAILURES);
+                failedLogins.assertFew();
             }
         } finally {
             cluster.admin().deleteTopics(List.of("orders")).all().get();
@@ -125,11 +127,12 @@ class RotatedPasswordIT {
                     .build()))) {
                 Await.until(() -> assertThat(cluster.properties(2)).containsEntry("connections.max.reauth.ms", "4001"));
 
-                long failedLogins = laterFailedLoginsOfOutage("roller", client);
+                FailedLogins failedLogins = failedLoginsOfOutage("roller", client);
 
                 roll.await(LIMIT).requireSuccess();
                 assertThat(cluster.properties(2)).containsEntry("connections.max.reauth.ms", "4001");
-                assertThat(failedLogins).isLessThanOrEqualTo(MAX_LATER_FAILURES);
+                // The total is not limited: the back-off begins only once the restarted broker rejects the login too.
+                assertThat(failedLogins.later()).isLessThanOrEqualTo(MAX_LATER_FAILURES);
             }
         }
     }
@@ -142,7 +145,7 @@ class RotatedPasswordIT {
                 .start()) {
             Await.until(() -> assertThat(monitor.readiness().ok()).isTrue());
 
-            long failedLogins = laterFailedLoginsOfOutage("watcher", client);
+            FailedLogins failedLogins = failedLoginsOfOutage("watcher", client);
 
             Instant restored = Instant.now();
             Await.until(() -> assertThat(monitor.latest()
@@ -150,15 +153,15 @@ class RotatedPasswordIT {
                             .flatMap(HealthSnapshot::state)
                             .flatMap(state -> state.brokers().value()))
                     .isPresent());
-            assertThat(failedLogins).isLessThanOrEqualTo(MAX_LATER_FAILURES);
+            failedLogins.assertFew();
         }
     }
 
     /**
      * Changes the user's password at the brokers, and restores it when {@link #OUTAGE} has passed since the first failed login. Returns the
-     * failed logins after {@link #FIRST_FAILURES}.
+     * failed logins of that time.
      */
-    private static long laterFailedLoginsOfOutage(String user, Map<String, Object> client) throws Exception {
+    private static FailedLogins failedLoginsOfOutage(String user, Map<String, Object> client) throws Exception {
         Object jaas = client.get("sasl.jaas.config");
         String password = (jaas instanceof Password hidden ? hidden.value() : String.valueOf(jaas))
                 .replaceAll(".*password=\"(.*?)\".*", "$1");
@@ -171,7 +174,15 @@ class RotatedPasswordIT {
         long all = loggedFailures() - before;
         setPassword(user, client, password);
         System.out.printf("Failed logins of the %s in %d s: %d%n", user, OUTAGE.toSeconds(), all);
-        return all - first;
+        return new FailedLogins(all, all - first);
+    }
+
+    /** The failed logins of an outage: all, and those after {@link #FIRST_FAILURES}. */
+    private record FailedLogins(long all, long later) {
+        void assertFew() {
+            assertThat(all).as("all failed logins").isLessThanOrEqualTo(MAX_FAILURES);
+            assertThat(later).as("later failed logins").isLessThanOrEqualTo(MAX_LATER_FAILURES);
+        }
     }
 
     private static void setPassword(String user, Map<String, Object> client, String password) throws Exception {

@@ -68,7 +68,7 @@ public final class ClaimLog implements AutoCloseable {
     /** How many positions are kept for each key: more than a holder writes, with all retries, between two confirmed renewals. */
     private static final int MAX_POSITIONS_PER_KEY = 1000;
 
-    private final Map<String, ?> settings;
+    private final Map<String, Object> settings;
     private final TopicPartition partition;
     private final String keyPrefix;
     private final Duration callTimeout;
@@ -271,7 +271,8 @@ public final class ClaimLog implements AutoCloseable {
     /** Appends a record, and waits for its acknowledgement. A null value is a tombstone, which removes the key. */
     RecordMetadata sendAndWait(Producer<String, String> producer, String key, @Nullable String value) {
         try {
-            return KafkaClients.sendUnlessLoginFails(producer, new ProducerRecord<>(partition.topic(), 0, key, value));
+            return KafkaClients.sendUnlessLoginFails(
+                    settings, producer, new ProducerRecord<>(partition.topic(), 0, key, value));
         } catch (ExecutionException e) {
             throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e.getCause());
         } catch (InterruptedException | InterruptException _) {

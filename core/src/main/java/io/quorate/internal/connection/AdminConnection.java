@@ -135,7 +135,9 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
                         mayConnect
                                 ? Map.of()
                                 : Map.of("metadata.max.age.ms", Long.MAX_VALUE, "enable.metrics.push", false)),
-                null);
+                null,
+                context.loginBackoff,
+                resolvedSettings);
         clients.add(current);
         if (mayConnect) {
             startWatching(current);
@@ -424,7 +426,8 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
         if (!closed && current.isDown()) {
             try {
                 settingsOfCurrent = settingsResolver.get();
-                WatchedAdmin next = new WatchedAdmin(clientFactory.apply(Map.of()), current);
+                WatchedAdmin next = new WatchedAdmin(
+                        clientFactory.apply(Map.of()), current, context.loginBackoff, settingsOfCurrent);
                 startWatching(next);
                 clients.stream().filter(client -> !client.isClosed()).forEach(WatchedAdmin::closeIfIdle);
                 clients.removeIf(WatchedAdmin::isClosed);

@@ -4,10 +4,15 @@ package io.quorate.internal.connection;
 import io.quorate.internal.admin.LoginWait;
 import io.quorate.time.Time;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The back-off begins when a password has worked, and a diagnosis then finds that every bootstrap server rejects it. So a first login is
  * never delayed, and neither is one that only some brokers refuse. During the back-off, whoever needs a new client gets that rejection
  * instead, and one caller in each period makes a single test login. The back-off ends when a test is not rejected, or when a config
- * provider has another password. It does not affect a client that is still connected.
+ * provider has another password. A client that is still connected keeps its sessions, unless it {@linkplain #forbidsNextLoginOf has failed to
+ * renew one}.
  */
 final class LoginBackoff {
     /**
@@ -66,6 +72,18 @@ final class LoginBackoff {
 
     synchronized boolean isRunning() {
         return rejection != null;
+    }
+
+    /**
+     * Tells whether a client that is still open must be closed now: the back-off is running, and the client has failed to renew a session.
+     * Its other sessions will expire too, and each would cost a failed login. Sessions that never expire outlive the password, and are kept.
+     * So are all sessions if there is only one bootstrap server, because its rejection may be the fault of one broker.
+     */
+    BooleanSupplier forbidsNextLoginOf(Map<MetricName, ? extends Metric> clientMetrics, Map<String, Object> settings) {
+        LongSupplier failedRenewals = WatchedAdmin.metric(clientMetrics, "failed-reauthentication-total");
+        return () -> isRunning()
+                && failedRenewals.getAsLong() > 0
+                && BootstrapAddresses.validAddressesIn(settings).size() > 1;
     }
 
     /** Counts a login as the attempt of the present period. */

@@ -60,6 +60,8 @@ final class WatchedAdmin {
     private final LongSupplier failedLogins;
     /** The connections whose first login has not ended, plus those that were lost during it. */
     private final LongSupplier unfinishedLogins;
+    /** See {@link LoginBackoff#forbidsNextLoginOf}. */
+    private final BooleanSupplier isNextLoginForbidden;
     /** The number of futures of the library's calls that have not completed. */
     private final AtomicInteger pendingFutures = new AtomicInteger();
 
@@ -72,7 +74,7 @@ final class WatchedAdmin {
     /** Whether a {@link LoginBackoff} has kept this client from being replaced. Its failed logins then begin no second one. */
     volatile boolean hasHadBackoff;
 
-    /** Whether the client is closed because it lost all its sessions to failed logins. Guarded by this object. */
+    /** Whether the client is closed because of its failed logins. Guarded by this object. */
     private boolean lockedOut;
     /** The threads between {@link #beginSending} and {@link #endSending}. Guarded by this object. */
     private int sendingThreads;
@@ -91,8 +93,9 @@ final class WatchedAdmin {
     private volatile Deadline reservedByApplicationUntil = Deadline.after(Duration.ZERO);
 
     /** The client counts as down until {@link #markUpAndWatch} is called. */
-    WatchedAdmin(Admin admin, @Nullable WatchedAdmin predecessor) {
+    WatchedAdmin(Admin admin, @Nullable WatchedAdmin predecessor, LoginBackoff backoff, Map<String, Object> settings) {
         this.admin = admin;
+        this.isNextLoginForbidden = backoff.forbidsNextLoginOf(admin.metrics(), settings);
         this.linger = predecessor == null || predecessor.recentLoginFailure.hasPassed()
                 ? BootstrapCheck.BRIEF_LIMIT
                 : LINGER_AFTER_FAILED_LOGIN;
@@ -219,21 +222,26 @@ final class WatchedAdmin {
     }
 
     /**
-     * Marks the client as down, and returns true, if it has worked and has now lost all its sessions to failed logins. Such a client tries
-     * one broker after another without a pause, so it may never be seen without an open socket. The library's pending calls are no reason
-     * to keep it: one that already waits for its broker would have the login repeated until its timeout.
+     * Marks the client as down, and returns true, if it has worked and has now lost all its sessions to failed logins, or the back-off
+     * forbids its next login. The library's pending calls are no reason to keep it: one that already waits for its broker would have the
+     * login repeated until its timeout.
      */
     private synchronized boolean markDownIfLockedOut() {
         lockedOut = hasSucceeded
-                && failedLogins.getAsLong() - failedLoginsAtLastSuccess >= FAILED_LOGINS_UNTIL_GIVING_UP
-                && openConnections.getAsLong()
-                        <= Math.max(0, unfinishedLogins.getAsLong() - unfinishedLoginsAtLastSuccess)
+                && (hasLostAllSessions() || isNextLoginForbidden.getAsBoolean())
                 && sendingThreads == 0
                 && reservedByApplicationUntil.hasPassed();
         if (lockedOut) {
             down = true;
         }
         return lockedOut;
+    }
+
+    /** Such a client tries one broker after another without a pause, so it may never be seen without an open socket. */
+    private boolean hasLostAllSessions() {
+        return failedLogins.getAsLong() - failedLoginsAtLastSuccess >= FAILED_LOGINS_UNTIL_GIVING_UP
+                && openConnections.getAsLong()
+                        <= Math.max(0, unfinishedLogins.getAsLong() - unfinishedLoginsAtLastSuccess);
     }
 
     /** Waits for the next poll, and returns false once the client is closed. Meanwhile, it closes a client whose password is rejected. */
@@ -328,7 +336,7 @@ final class WatchedAdmin {
     }
 
     /** Reads the current value of one of the client's metrics. A missing metric is always 1, so that such a client counts as connected. */
-    private static LongSupplier metric(Map<MetricName, ? extends Metric> metrics, String name) {
+    static LongSupplier metric(Map<MetricName, ? extends Metric> metrics, String name) {
         return metrics.values().stream()
                 .filter(metric -> metric.metricName().name().equals(name))
                 .findFirst()

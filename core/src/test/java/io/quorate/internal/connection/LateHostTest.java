@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.health.bench.WireCluster;
 import io.quorate.internal.admin.Deadline;
+import io.quorate.time.Time;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -77,7 +78,7 @@ class LateHostTest {
     void aClientThatHasConnectedOutlivesItsResolveTimeout() throws Exception {
         try (WireCluster wire = new WireCluster(1, 1);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()))) {
-            WatchedAdmin client = new WatchedAdmin(admin, null);
+            WatchedAdmin client = new WatchedAdmin(admin, null, new LoginBackoff(Time.system()), Map.of());
             client.markUpAndWatch(false, false, false, () -> false);
             assertThat(admin.listTopics().names().get()).isNotEmpty();
 

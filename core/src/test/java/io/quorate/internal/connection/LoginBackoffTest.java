@@ -10,12 +10,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.metrics.Measurable;
+import org.apache.kafka.common.metrics.Metrics;
 import org.junit.jupiter.api.Test;
 
 class LoginBackoffTest {
+    private static final String TWO_SERVERS = "one.invalid:9092,two.invalid:9092";
+
     private final ManualTime time = ManualTime.startingAt(Instant.EPOCH);
     private final LoginBackoff backoff = new LoginBackoff(time);
     private final List<Long> secondsOfLogins = new ArrayList<>();
@@ -80,6 +85,40 @@ class LoginBackoffTest {
 
         assertThat(mayCreateClient("old")).isTrue();
         assertThat(secondsOfLogins).containsExactly(3L);
+    }
+
+    @Test
+    void aClientThatFailedToRenewASessionMayNotLogInDuringTheBackoff() {
+        assertThat(forbidsNextLogin(1, TWO_SERVERS)).isFalse();
+
+        rotatePassword();
+        assertThat(forbidsNextLogin(1, TWO_SERVERS)).isTrue();
+
+        backoff.end();
+        assertThat(forbidsNextLogin(1, TWO_SERVERS)).isFalse();
+    }
+
+    @Test
+    void sessionsThatDoNotExpireAreKept() {
+        rotatePassword();
+
+        assertThat(forbidsNextLogin(0, TWO_SERVERS)).isFalse();
+    }
+
+    @Test
+    void theRejectionOfTheOnlyBootstrapServerClosesNoClient() {
+        rotatePassword();
+
+        assertThat(forbidsNextLogin(1, "one.invalid:9092")).isFalse();
+    }
+
+    private boolean forbidsNextLogin(int failedRenewals, String bootstrapServers) {
+        try (Metrics metrics = new Metrics()) {
+            metrics.addMetric(metrics.metricName("failed-reauthentication-total", "client"), (Measurable)
+                    (_, _) -> failedRenewals);
+            return backoff.forbidsNextLoginOf(metrics.metrics(), Map.of("bootstrap.servers", bootstrapServers))
+                    .getAsBoolean();
+        }
     }
 
     private void rotatePassword() {
