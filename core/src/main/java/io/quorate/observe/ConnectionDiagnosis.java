@@ -61,6 +61,7 @@ public final class ConnectionDiagnosis implements OperationResult {
     private final String summary;
     private final String remedy;
     private final boolean definite;
+    private final boolean hasWorkingBootstrapServer;
 
     ConnectionDiagnosis(ProbeReport report) {
         this.passed = report.passed();
@@ -69,6 +70,7 @@ public final class ConnectionDiagnosis implements OperationResult {
         this.summary = report.summary();
         this.remedy = report.remedy();
         this.definite = report.definite();
+        this.hasWorkingBootstrapServer = report.hasWorkingBootstrapServer();
     }
 
     /**
@@ -111,6 +113,7 @@ public final class ConnectionDiagnosis implements OperationResult {
                     ConnectionProblem.UNDETERMINED,
                     "The diagnosis does not work with this release of kafka-clients: " + e,
                     "Read the client's own error and log, or use a newer release of Quorate.",
+                    false,
                     false));
         }
     }
@@ -141,6 +144,11 @@ public final class ConnectionDiagnosis implements OperationResult {
      */
     public boolean isDefinite() {
         return definite;
+    }
+
+    /** {@return whether a bootstrap server passed every step, so that any problem lies at an advertised address} */
+    public boolean hasWorkingBootstrapServer() {
+        return hasWorkingBootstrapServer;
     }
 
     /** {@return the kind of the first failure; empty on success} */

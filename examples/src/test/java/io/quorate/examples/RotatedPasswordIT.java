@@ -131,8 +131,7 @@ class RotatedPasswordIT {
 
                 roll.await(LIMIT).requireSuccess();
                 assertThat(cluster.properties(2)).containsEntry("connections.max.reauth.ms", "4001");
-                // The total is not limited: the back-off begins only once the restarted broker rejects the login too.
-                assertThat(failedLogins.later()).isLessThanOrEqualTo(MAX_LATER_FAILURES);
+                failedLogins.assertFew();
             }
         }
     }

@@ -153,6 +153,12 @@ final class BootstrapCheck {
         return !answers.isEmpty() && List.of(expected).containsAll(answers.values());
     }
 
+    List<Endpoint> usableAddresses() {
+        return answers.keySet().stream()
+                .filter(one -> answers.get(one) == Answer.USABLE)
+                .toList();
+    }
+
     Set<Endpoint> addressesWithOtherProtocol() {
         return answers.keySet().stream()
                 .filter(one -> answers.get(one) == Answer.OTHER_PROTOCOL)

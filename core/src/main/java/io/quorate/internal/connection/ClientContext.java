@@ -128,7 +128,7 @@ public final class ClientContext {
     /**
      * Adds the diagnosis to the message of an error that means that no broker was reached, such as a timeout or a failed login. It waits up
      * to five seconds for the diagnosis, and keeps the error's type and cause. Any other error is returned as it is, and so is one that
-     * already has a diagnosis. A rejected login that the diagnosis finds at every bootstrap server begins the {@link LoginBackoff}.
+     * already has a diagnosis. A rejected login that no bootstrap server accepts in the diagnosis begins the {@link LoginBackoff}.
      */
     public KafkaException explain(KafkaException error) {
         return explain(error, LibraryConnection.DIAGNOSIS_WAIT);
@@ -157,7 +157,7 @@ public final class ClientContext {
         Supplier<KafkaException> explained =
                 () -> DiagnosisMark.addTo(withMessage(error, fault.diagnosis().addTo(message)), fault.diagnosis());
         if (error instanceof SaslAuthenticationException
-                && fault.definite()
+                && !fault.hasWorkingBootstrapServer()
                 && fault.error().apply(message) instanceof SaslAuthenticationException) {
             loginBackoff.begin(explained);
         }

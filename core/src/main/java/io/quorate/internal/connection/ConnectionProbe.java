@@ -73,6 +73,7 @@ public final class ConnectionProbe {
     private final Map<Endpoint, Outcome> outcomes = new HashMap<>();
     private final List<String> passed = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private boolean hasWorkingBootstrapServer;
 
     public interface Resolver {
         InetAddress[] resolve(String host) throws UnknownHostException;
@@ -105,7 +106,8 @@ public final class ConnectionProbe {
             boolean definite = outcomes.values().stream()
                     .map(Outcome::failure)
                     .allMatch(one -> one != null && !TRANSIENT_PROBLEMS.contains(one.problem));
-            return new ProbeReport(passed, warnings, e.problem, e.symptom, e.remedy, definite);
+            return new ProbeReport(
+                    passed, warnings, e.problem, e.symptom, e.remedy, definite, hasWorkingBootstrapServer);
         }
     }
 
@@ -129,12 +131,13 @@ public final class ConnectionProbe {
         if (failure != null) {
             throw new ConnectionFailure(failure.problem, name(best) + ": " + failure.symptom, failure.remedy);
         }
+        hasWorkingBootstrapServer = true;
         checkAdvertised(settings, metadata, probe);
         String summary = settings.wantsControllers()
                 ? "Connected to a controller. Advertised addresses were not tested."
                 : "Connected to cluster " + ProbeSettings.sanitize(String.valueOf(metadata.clusterId())) + " and its "
                         + Text.count(metadata.brokers().size(), "broker") + ".";
-        return new ProbeReport(passed, warnings, null, summary, "", false);
+        return new ProbeReport(passed, warnings, null, summary, "", false, true);
     }
 
     /** Tests the address that each broker advertises. Throws the first failure, and adds the others to the warnings. */

@@ -20,9 +20,14 @@ public interface Diagnoser {
      *
      * @param diagnosis the summary and the remedy
      * @param definite whether no bootstrap server can work until somebody changes a setting
+     * @param hasWorkingBootstrapServer whether a new client could bootstrap now
      * @param error makes, from a message, an exception of the type with which Kafka's client fails for this fault
      */
-    record Fault(Gap.Diagnosis diagnosis, boolean definite, Function<String, Throwable> error) {}
+    record Fault(
+            Gap.Diagnosis diagnosis,
+            boolean definite,
+            boolean hasWorkingBootstrapServer,
+            Function<String, Throwable> error) {}
 
     /**
      * Returns the result of a diagnosis, which it starts in the background unless one is running or ended less than {@code maxAge} ago.

@@ -58,6 +58,7 @@ public final class Diagnoses implements Diagnoser {
                 .map(diagnosis -> new Fault(
                         summaryAndRemedy(diagnosis),
                         diagnosis.isDefinite(),
+                        diagnosis.hasWorkingBootstrapServer(),
                         message -> toKafkaException(diagnosis.problem().orElseThrow(), message)));
     }
 

@@ -16,7 +16,8 @@ public record ProbeReport(
         @Nullable ConnectionProblem problem,
         String summary,
         String remedy,
-        boolean definite) {
+        boolean definite,
+        boolean hasWorkingBootstrapServer) {
     public ProbeReport {
         passed = List.copyOf(passed);
         warnings = List.copyOf(warnings);

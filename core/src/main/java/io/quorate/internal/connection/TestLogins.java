@@ -83,16 +83,18 @@ final class TestLogins {
         } catch (KafkaException _) {
             return Optional.empty(); // the creation of the client reports this
         }
-        List<Endpoint> addresses = BootstrapAddresses.validAddressesIn(resolved);
-        return backoff.rejectionOfNewClient(
-                credentials(resolved),
-                testNumber -> !addresses.isEmpty()
-                        && errorAt(
-                                        addresses.get(testNumber % addresses.size()),
-                                        clientFactory,
-                                        Collections.min(List.of(limit, TIMEOUT)),
-                                        calls -> calls.cluster().describe())
-                                .filter(AdminErrors::isFailedLogin)
-                                .isPresent());
+        return backoff.rejectionOfNewClient(credentials(resolved), testNumber -> {
+            // A test at a server that is down would end the back-off, although the others still reject the login.
+            Duration timeout = Collections.min(List.of(limit, TIMEOUT));
+            List<Endpoint> addresses = BootstrapCheck.run(resolved, timeout).usableAddresses();
+            return !addresses.isEmpty()
+                    && errorAt(
+                                    addresses.get(testNumber % addresses.size()),
+                                    clientFactory,
+                                    timeout,
+                                    calls -> calls.cluster().describe())
+                            .filter(AdminErrors::isFailedLogin)
+                            .isPresent();
+        });
     }
 }

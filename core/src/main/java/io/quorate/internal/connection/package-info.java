@@ -34,7 +34,7 @@
  *       replacing. A direct call of the application gets a new client after one check of up to 2 s, unless every address speaks another
  *       protocol. Each new client asks the config providers again, and the checks follow their addresses
  *       ({@link ProvidedAddresses}).
- *   <li><b>Backed off.</b> Once every bootstrap server rejects a password that has worked, the {@link LoginBackoff} of the
+ *   <li><b>Backed off.</b> Once every bootstrap server that is up rejects a password that has worked, the {@link LoginBackoff} of the
  *       {@link ClientContext} fails the library's calls instead of replacing the client, until one of its rare {@link TestLogins} is not
  *       rejected. Claims ask it too before they create a producer or consumer. If there are several bootstrap servers, a client or a
  *       claim's producer that has failed to renew a session is closed, so that its other sessions cost no further logins.
@@ -77,9 +77,8 @@
  * <ul>
  *   <li>A wrong password costs at most twice the failed logins of a plain {@code Admin}, clients do not pile up, and a rotated password
  *       arrives: {@code BesideAPlainAdminIT.aWrongPasswordFailsAtMostTwiceAsOftenAndItsRotationArrives} (full).
- *   <li>A password that stops working costs a move or a monitor fewer than ten failed logins in a minute on two brokers. A restart
- *       fails more while a bootstrap server is down, because the back-off cannot begin then. All go on when the password works
- *       again: {@code RotatedPasswordIT} (full), {@code LoginBackoffTest}.
+ *   <li>A password that stops working costs a move, a restart or a monitor fewer than ten failed logins in a minute on two brokers,
+ *       and they go on when it works again: {@code RotatedPasswordIT} (full), {@code LoginBackoffTest}.
  *   <li>A silent token endpoint blocks no call, no cancellation and no other client of the JVM:
  *       {@code BesideAPlainAdminIT.aSilentTokenEndpointBlocksNoCallNoCancelAndNoOtherClient} (full).
  *   <li>A slow broker is not taken for a dead one: {@code BesideAPlainAdminIT.aSlowBrokerLeavesTheApplicationReady} and

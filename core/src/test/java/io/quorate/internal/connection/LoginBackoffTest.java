@@ -17,6 +17,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.metrics.Measurable;
 import org.apache.kafka.common.metrics.Metrics;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LoginBackoffTest {
     private static final String TWO_SERVERS = "one.invalid:9092,two.invalid:9092";
@@ -134,6 +136,21 @@ class LoginBackoffTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withAServerDownTheBackoffBeginsUnlessAnotherAcceptsTheLogin(boolean hasWorkingBootstrapServer) {
+        ClientContext context = new ClientContext((_, _) -> Optional.of(new Diagnoser.Fault(
+                new Gap.Diagnosis("The password is rejected.", "Correct it."),
+                false,
+                hasWorkingBootstrapServer,
+                SaslAuthenticationException::new)));
+        context.loginBackoff.recordWorkingCredentials("password");
+
+        assertThat(context.explain(new SaslAuthenticationException("rejected"))).hasMessageContaining("Correct it.");
+
+        assertThat(context.loginBackoff.isRunning()).isEqualTo(!hasWorkingBootstrapServer);
+    }
+
     @Test
     void aRejectedLoginDuringTheBackoffNeedsNoNewDiagnosisButATimeoutDoes() {
         List<Duration> acceptedAges = new ArrayList<>();
@@ -142,6 +159,7 @@ class LoginBackoffTest {
             return Optional.of(new Diagnoser.Fault(
                     new Gap.Diagnosis("The password is rejected.", "Correct it."),
                     true,
+                    false,
                     SaslAuthenticationException::new));
         });
         context.loginBackoff.recordWorkingCredentials("password");
