@@ -12,7 +12,13 @@ public final class ClusterObservationException extends KafkaOperationException {
 
     private final transient Gap gap;
 
-    ClusterObservationException(Gap gap, Throwable cause) {
+    /**
+     * For Quorate's own use.
+     *
+     * @param gap the data that could not be read
+     * @param cause the error of the first call
+     */
+    public ClusterObservationException(Gap gap, Throwable cause) {
         super(
                 "Could not read the cluster: " + gap.describe()
                         + (gap.diagnosis().isPresent()

@@ -18,4 +18,7 @@ class GroupsOnOneBrokerIT {
 
     @Nested
     class Sequences extends CallSequenceCases {}
+
+    @Nested
+    class RequestCounts extends RequestCountCases {}
 }

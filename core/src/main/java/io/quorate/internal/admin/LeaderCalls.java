@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.DeleteRecordsOptions;
@@ -49,7 +50,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  *
  * <ul>
  *   <li>A broker that has just died stays the leader until it is fenced, and a partition with no other in-sync replica then goes offline.
- *     So the leader of such a partition is pinged first.
+ *     So the leader of such a partition is pinged first, unless it has responded to the client while the topic was described.
  *   <li>A topic may be deleted. So the first attempt is short, and the topics are described again before each retry.
  * </ul>
  */
@@ -65,6 +66,9 @@ public final class LeaderCalls {
     private final AdminCalls calls;
     /** For each topic name, its leaders as the caller observed them or as they were described here, or the error of that description. */
     private final Map<String, Reply<TopicLeaders>> leadersByTopic = new HashMap<>();
+
+    /** For each topic that was described here, the brokers that responded to any request of the client meanwhile. */
+    private final Map<String, Set<Integer>> respondedWhileDescribed = new HashMap<>();
 
     /** By broker id. Each broker is pinged at most once by this instance. */
     private final Map<Integer, Reply<?>> pings = new HashMap<>();
@@ -165,13 +169,25 @@ public final class LeaderCalls {
                         .needsAcl(partition -> RequiredAcl.topic(AclOperation.DELETE, partition.topic())));
     }
 
-    /** Returns the numbers of the topic's partitions that have no leader. The list is empty if the topic cannot be described. */
-    public List<Integer> offlinePartitions(String topic) {
+    /** Describes the topic for an operation that begins with this read, and returns the error if that fails. */
+    public Optional<KafkaException> describeAsFirstCall(String topic) {
+        awaitAndCache(() -> calls.topics().describeAsFirstCall(List.of(topic), LeaderCalls::toTopicLeaders));
+        return requireNonNull(leadersByTopic.get(topic)).error();
+    }
+
+    /** Returns the partitions of a topic, in order. The list is empty if the topic cannot be described. */
+    public List<TopicPartition> partitionsOf(String topic) {
         int count = partitionCounts(Set.of(topic)).orElse(Map.of()).getOrDefault(topic, 0);
         return IntStream.range(0, count)
-                .filter(index ->
-                        errorIfNoLeader(new TopicPartition(topic, index)).isPresent())
-                .boxed()
+                .mapToObj(index -> new TopicPartition(topic, index))
+                .toList();
+    }
+
+    /** Returns the numbers of the topic's partitions that have no leader. The list is empty if the topic cannot be described. */
+    public List<Integer> offlinePartitions(String topic) {
+        return partitionsOf(topic).stream()
+                .filter(partition -> errorIfNoLeader(partition).isPresent())
+                .map(TopicPartition::partition)
                 .toList();
     }
 
@@ -218,11 +234,11 @@ public final class LeaderCalls {
                             }
                             describeUncachedTopics(names);
                             // Send all pings before waiting for any of them.
-                            keys.forEach(partition -> leaderIfAloneInIsr(partition)
+                            keys.forEach(partition -> leaderToPing(partition)
                                     .ifPresent(leader -> pings.computeIfAbsent(leader, calls.cluster()::ping)));
                             Function<TopicPartition, Optional<KafkaException>> leaderError =
                                     partition -> errorIfNoLeader(partition)
-                                            .or(() -> leaderIfAloneInIsr(partition)
+                                            .or(() -> leaderToPing(partition)
                                                     .flatMap(leader -> errorIfPingFailed(leader, partition)));
                             // On a retry, test the partitions without a leaderError for a leader that cannot report the
                             // end of its log. A leader that is alone in the ISR is tested from the second attempt on.
@@ -258,6 +274,11 @@ public final class LeaderCalls {
         return errors;
     }
 
+    private Optional<Integer> leaderToPing(TopicPartition partition) {
+        Set<Integer> responded = respondedWhileDescribed.getOrDefault(partition.topic(), Set.of());
+        return leaderIfAloneInIsr(partition).filter(leader -> !responded.contains(leader));
+    }
+
     /** Returns the id of the partition's leader, if the ISR has no other replica. */
     private Optional<Integer> leaderIfAloneInIsr(TopicPartition partition) {
         if (errorIfNoLeader(partition).isPresent()) {
@@ -290,14 +311,24 @@ public final class LeaderCalls {
 
     /** Requests the descriptions of the topics that are not cached yet, and caches the replies without waiting for them. */
     private void describeUncachedTopics(Set<String> names) {
-        calls.topics()
-                .describe(
-                        names.stream()
-                                .filter(name -> !leadersByTopic.containsKey(name))
-                                .sorted()
-                                .toList(),
-                        LeaderCalls::toTopicLeaders)
-                .forEach(leadersByTopic::put);
+        List<String> uncached = names.stream()
+                .filter(name -> !leadersByTopic.containsKey(name))
+                .sorted()
+                .toList();
+        if (!uncached.isEmpty()) {
+            awaitAndCache(() -> calls.topics().describe(uncached, LeaderCalls::toTopicLeaders));
+        }
+    }
+
+    private void awaitAndCache(Supplier<Replies<String, TopicLeaders>> describe) {
+        BrokerResponses before = BrokerResponses.countOf(calls.admin());
+        Replies<String, TopicLeaders> replies = describe.get();
+        var _ = replies.failures();
+        Set<Integer> responded = BrokerResponses.countOf(calls.admin()).brokersThatRespondedSince(before);
+        replies.forEach((name, reply) -> {
+            leadersByTopic.put(name, reply);
+            respondedWhileDescribed.put(name, responded);
+        });
     }
 
     private static TopicLeaders toTopicLeaders(TopicDescription topic) {

@@ -54,28 +54,32 @@ public final class TopicCalls {
      * fails as unsupported.
      */
     public Replies<String, Set<AclOperation>> readAuthorizedOperations(Collection<String> names) {
-        return describe(
+        return calls.read(
                 names,
-                topic -> topic.authorizedOperations() == null ? Set.of() : topic.authorizedOperations(),
-                () -> new DescribeTopicsOptions().includeAuthorizedOperations(true));
+                describeCall(
+                        topic -> topic.authorizedOperations() == null ? Set.of() : topic.authorizedOperations(),
+                        () -> new DescribeTopicsOptions().includeAuthorizedOperations(true)));
     }
 
     public <T> Replies<String, T> describe(Collection<String> names, Function<TopicDescription, T> convert) {
-        return describe(names, convert, DescribeTopicsOptions::new);
+        return calls.read(names, describeCall(convert, DescribeTopicsOptions::new));
     }
 
-    private <T> Replies<String, T> describe(
-            Collection<String> names, Function<TopicDescription, T> convert, Supplier<DescribeTopicsOptions> options) {
+    /** Like {@link #describe}, for an operation that begins with this read: see {@link Call#bootstrapping}. */
+    <T> Replies<String, T> describeAsFirstCall(Collection<String> names, Function<TopicDescription, T> convert) {
         return calls.read(
-                names,
-                new Call<String, T>(
-                                "DescribeTopics",
-                                (batch, timeoutMs) -> Call.converted(
-                                        admin.describeTopics(
-                                                        batch, options.get().timeoutMs(timeoutMs))
-                                                .topicNameValues()::get,
-                                        convert))
-                        .needsAcl(name -> RequiredAcl.topic(AclOperation.DESCRIBE, name)));
+                names, describeCall(convert, DescribeTopicsOptions::new).bootstrapping());
+    }
+
+    private <T> Call<String, T> describeCall(
+            Function<TopicDescription, T> convert, Supplier<DescribeTopicsOptions> options) {
+        return new Call<String, T>(
+                        "DescribeTopics",
+                        (batch, timeoutMs) -> Call.converted(
+                                admin.describeTopics(batch, options.get().timeoutMs(timeoutMs))
+                                        .topicNameValues()::get,
+                                convert))
+                .needsAcl(name -> RequiredAcl.topic(AclOperation.DESCRIBE, name));
     }
 
     public Map<String, KafkaException> create(Collection<NewTopic> topics, WriteMode mode) {

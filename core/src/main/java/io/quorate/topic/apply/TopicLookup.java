@@ -11,6 +11,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.problem.Reason;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -68,15 +68,28 @@ final class TopicLookup {
                 .build();
     }
 
-    SortedMap<Integer, Long> offsets(String topic, OffsetQuery query) {
-        return offsets(topic, query, seen -> LeaderCalls.allPartitionsOf(List.of(seen)));
+    /** Finds the leaders of a topic, for a read of its offsets. Throws if the topic is missing or unreadable. */
+    LeaderCalls leadersOf(String topic) {
+        LeaderCalls leaders = calls.leaders(List.of());
+        KafkaException error = leaders.describeAsFirstCall(topic).orElse(null);
+        if (error == null && leaders.offlinePartitions(topic).isEmpty()) {
+            return leaders;
+        }
+        if (error != null && (AdminErrors.isTransient(error) || AdminErrors.isFailedLogin(error))) {
+            throw new ClusterObservationException(AdminErrors.gap(Gap.topicSubject(topic), error), error);
+        }
+        // An observation looks twice for a topic or a leader that is new, and explains the other errors.
+        return calls.leaders(List.of(find(topic).orElseThrow(() -> missingTopicError("read offsets of", topic))));
     }
 
-    SortedMap<Integer, Long> offsets(
-            String topic, OffsetQuery query, Function<Topic, List<TopicPartition>> partitions) {
-        Topic seen = find(topic).orElseThrow(() -> missingTopicError("read offsets of", topic));
+    SortedMap<Integer, Long> offsets(String topic, OffsetQuery query) {
+        LeaderCalls leaders = leadersOf(topic);
+        return offsets(leaders, leaders.partitionsOf(topic), query);
+    }
+
+    static SortedMap<Integer, Long> offsets(LeaderCalls leaders, List<TopicPartition> partitions, OffsetQuery query) {
         SortedMap<Integer, Long> offsets = new TreeMap<>();
-        calls.leaders(List.of(seen)).listOffsets(query, partitions.apply(seen)).forEach((partition, reply) -> {
+        leaders.listOffsets(query, partitions).forEach((partition, reply) -> {
             try {
                 offsets.put(partition.partition(), reply.get());
             } catch (KafkaException e) {
@@ -88,16 +101,12 @@ final class TopicLookup {
     }
 
     /** Returns for each partition the first offset whose record is not known to be older than the time; -1 if all records are older. */
-    SortedMap<Integer, Long> firstNotOlder(String topic, long millis) {
-        List<Topic> seen = List.of(find(topic).orElseThrow(() -> missingTopicError("read offsets of", topic)));
+    static SortedMap<Integer, Long> firstNotOlder(LeaderCalls leaders, List<TopicPartition> partitions, long millis) {
         SortedMap<Integer, Long> offsets = new TreeMap<>();
-        calls.leaders(seen)
-                .findFirstOffsetsNotOlderThan(LeaderCalls.allPartitionsOf(seen), _ -> millis)
-                .forEach((partition, found) -> {
-                    requireNoGaps(
-                            found.value().isEmpty() ? found.gaps() : List.of(), "read the offset of " + partition);
-                    offsets.put(partition.partition(), found.orElse(-1L));
-                });
+        leaders.findFirstOffsetsNotOlderThan(partitions, _ -> millis).forEach((partition, found) -> {
+            requireNoGaps(found.value().isEmpty() ? found.gaps() : List.of(), "read the offset of " + partition);
+            offsets.put(partition.partition(), found.orElse(-1L));
+        });
         return offsets;
     }
 

@@ -9,6 +9,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.context.FeatureContext;
@@ -245,9 +246,11 @@ public final class TopicOperations {
      * @throws KafkaOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
+        LeaderCalls leaders = lookup.leadersOf(topic);
+        List<TopicPartition> partitions = leaders.partitionsOf(topic);
         // The ends come first, or a record that arrives between the two reads would count as older.
-        SortedMap<Integer, Long> ends = lookup.offsets(topic, OffsetQuery.END);
-        SortedMap<Integer, Long> found = lookup.firstNotOlder(topic, RecordTime.clampedMillis(time));
+        SortedMap<Integer, Long> ends = TopicLookup.offsets(leaders, partitions, OffsetQuery.END);
+        SortedMap<Integer, Long> found = TopicLookup.firstNotOlder(leaders, partitions, RecordTime.clampedMillis(time));
         // Kafka answers -1 where no record is as young as that.
         found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
         return found;
@@ -297,12 +300,12 @@ public final class TopicOperations {
      * @throws KafkaOperationException if one of the partitions does not exist or could not be read
      */
     public SortedMap<Integer, Long> offsets(String topic, Set<Integer> partitions, OffsetSpec spec) {
-        return withoutAbsent(lookup.offsets(
-                topic,
-                query(spec),
-                seen -> partitions.stream()
+        return withoutAbsent(TopicLookup.offsets(
+                lookup.leadersOf(topic),
+                partitions.stream()
                         .map(index -> new TopicPartition(topic, index))
-                        .toList()));
+                        .toList(),
+                query(spec)));
     }
 
     private static OffsetQuery query(OffsetSpec spec) {
