@@ -17,6 +17,7 @@ import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With its defaults a run waits for proof, and no longer. All times are those of the simulation's clock. */
 class DefaultPaceTest {
@@ -37,6 +38,21 @@ class DefaultPaceTest {
         assertThat(result.outcome()).isEqualTo(Outcome.ROLLED);
         assertThat(result.warnings()).isEmpty();
         assertThat(cluster.nanos() / (3.0 * RESTART.toNanos())).isBetween(1.0, 1.2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 20, 30, 40, 50})
+    void aSlowStartDoesNotDelayNoticingThatTheBrokerIsInSync(int recoverySeconds) {
+        Duration recovery = Duration.ofSeconds(recoverySeconds);
+        cluster.nodes.values().forEach(node -> node.recovery = recovery);
+
+        UpgradeResult result = roll(simulation);
+
+        assertThat(result.outcome()).isEqualTo(Outcome.ROLLED);
+        assertThat(result.timings())
+                .hasSize(3)
+                .allSatisfy(timing -> assertThat(timing.rejoin().minus(recovery).minus(RESTART))
+                        .isBetween(Duration.ZERO, Duration.ofMillis(400)));
     }
 
     @Test
