@@ -58,6 +58,7 @@ final class FaultyCalls {
             return switch (call) {
                 case "observe" -> List.of(REQUEST, TOPICS, CONFIGS, QUORUM, REASSIGNMENTS, FEATURES);
                 case "observeReplicas" -> List.of(REQUEST, TOPICS, QUORUM);
+                case "observeQuorum" -> List.of(REQUEST, QUORUM);
                 case "observeVisibility" -> List.of(REQUEST, TOPICS);
                 default -> WRITES.contains(call) ? List.of(REQUEST, RESPONSE) : List.of(REQUEST);
             };

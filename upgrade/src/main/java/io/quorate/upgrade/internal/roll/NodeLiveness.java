@@ -82,7 +82,7 @@ final class NodeLiveness {
      * times come from the clock of the quorum's leader, so they are compared only with each other.
      */
     private Optional<Problem> whyControllerIsNotProvenAlive(int nodeId) {
-        Observed<MetadataQuorum> quorum = gateway.observeReplicas().quorum();
+        Observed<MetadataQuorum> quorum = gateway.observeQuorum().quorum();
         RunStoppedException.throwIfDenied(quorum.gaps());
         if (quorum.value().isEmpty()) {
             return Optional.of(

@@ -86,7 +86,7 @@ record WrongProcessCheck(
     private record Fetch(int epoch, Instant at) {}
 
     private Optional<Fetch> lastFetch(int nodeId) {
-        return RequiredReads.tryOnce(() -> gateway.observeReplicas().quorum())
+        return RequiredReads.tryOnce(() -> gateway.observeQuorum().quorum())
                 .value()
                 .flatMap(quorum -> quorum.replica(nodeId)
                         .flatMap(replica -> replica.progress().lastFetchedAt())
