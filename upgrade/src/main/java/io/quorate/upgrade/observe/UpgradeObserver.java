@@ -166,8 +166,12 @@ public final class UpgradeObserver {
             survey.registeredControllers(
                     new RegistrationReader(sockets, callTimeout).read(state, activeController(state)));
         }
-        var groups =
-                ConsumerGroups.builder(admin).callTimeout(callTimeout).build().observe();
+        // The plan needs to know only whether the groups and their committed offsets can be read, so no lag is read.
+        var groups = ConsumerGroups.builder(admin)
+                .callTimeout(callTimeout)
+                .lagOfReaders(Set.of())
+                .build()
+                .observe();
         survey.groups(groups.value()
                 .map(found -> Observed.of(Set.copyOf(found.keySet()), groups.gaps()))
                 .orElseGet(() -> Observed.unavailable(groups.gaps().getFirst())));
