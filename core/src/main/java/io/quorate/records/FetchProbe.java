@@ -98,6 +98,6 @@ final class FetchProbe implements AutoCloseable {
 
     @Override
     public void close() {
-        Consumers.closeEvenIfInterrupted(consumer);
+        Consumers.close(consumer);
     }
 }

@@ -378,6 +378,6 @@ final class Scan implements AutoCloseable {
 
     @Override
     public void close() {
-        Consumers.closeEvenIfInterrupted(consumer);
+        Consumers.close(consumer);
     }
 }

@@ -278,14 +278,6 @@ final class Writing implements AutoCloseable {
             return;
         }
         closed = true;
-        // An interrupted thread could not close the producer.
-        boolean interrupted = Thread.interrupted();
-        try {
-            producer.close(Duration.ZERO);
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        producer.close(Duration.ZERO);
     }
 }

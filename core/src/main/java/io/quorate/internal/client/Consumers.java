@@ -19,18 +19,8 @@ public final class Consumers {
         }
     }
 
-    /**
-     * Closes a consumer that has no group. Kafka's {@code close} throws on an interrupted thread, so the interrupt flag is cleared for the
-     * call and set again afterwards.
-     */
-    public static void closeEvenIfInterrupted(Consumer<?, ?> consumer) {
-        boolean interrupted = Thread.interrupted();
-        try {
-            close(consumer, Duration.ofSeconds(1));
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+    /** Closes a consumer that has no group. It gets a second to end its fetch sessions. */
+    public static void close(Consumer<?, ?> consumer) {
+        close(consumer, Duration.ofSeconds(1));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.connection;
 
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClusterPin;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.time.Time;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
@@ -48,6 +50,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stated {@code client.id} is kept, because quotas match it. Such a client has no MBeans, which would replace those of the application
  * (see {@link AppInfoGuard}). Without a stated id, a client is named {@code quorate-PURPOSE-NUMBER}.
+ *
+ * <p>An interrupt never makes the {@code close} of a consumer or producer throw, and stays set.
  *
  * <p>A failure is a {@code KafkaException} that gives the reason and quotes no password. {@link ClientSettings} chooses the timeouts.
  */
@@ -141,19 +145,19 @@ public final class KafkaClients {
                 purpose, settings, (clientSettings, guard) -> new KafkaConsumer<T, T>(clientSettings, format, format) {
                     @Override
                     public void close() {
-                        guard.closeGuarded(super::close);
+                        closeDespiteInterrupt(guard, _ -> super.close());
                     }
 
                     @Override
                     public void close(CloseOptions options) {
                         ClientFeature.CLOSE_OPTIONS.require();
-                        guard.closeGuarded(() -> super.close(options));
+                        closeDespiteInterrupt(guard, _ -> super.close(options));
                     }
 
                     @Override
                     @SuppressWarnings("deprecation") // clients before 4.1 have no CloseOptions
                     public void close(Duration timeout) {
-                        guard.closeGuarded(() -> super.close(timeout));
+                        closeDespiteInterrupt(guard, _ -> super.close(timeout));
                     }
                 });
     }
@@ -173,6 +177,41 @@ public final class KafkaClients {
             clientSettings.put("enable.idempotence", true);
             return new PinnedProducer<>(clientSettings, format, guard, ClientContext.of(settings));
         });
+    }
+
+    /**
+     * Closes a consumer or producer completely, whenever the thread is interrupted, and leaves the interrupt flag set. Kafka's {@code close}
+     * would throw, which costs the caller the result of its finished work. So the flag is cleared for the call, and the call is repeated if
+     * an interrupt ends it. A consumer is closed by then. A producer waits again for its thread, which runs the callbacks of unsent records.
+     */
+    private static void closeDespiteInterrupt(AppInfoGuard guard, Closing closing) {
+        guard.closeGuarded(() -> {
+            boolean interrupted = false;
+            try {
+                while (true) {
+                    interrupted |= Thread.interrupted();
+                    try {
+                        closing.close(interrupted);
+                        return;
+                    } catch (KafkaException e) {
+                        // Kafka wraps the interrupt of a plug-in's close.
+                        if (AdminErrors.causeChain(e).noneMatch(InterruptException.class::isInstance)) {
+                            throw e;
+                        }
+                        interrupted = true;
+                    }
+                }
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        });
+    }
+
+    /** Kafka's {@code close}. After an interrupt, a producer no longer waits for its records to be sent. */
+    private interface Closing {
+        void close(boolean interrupted);
     }
 
     /** Runs other code that hands the settings to Kafka, so that it fails as the creation of a client does. */
@@ -340,7 +379,7 @@ public final class KafkaClients {
 
         @Override
         public void close(Duration timeout) {
-            guard.closeGuarded(() -> super.close(timeout));
+            closeDespiteInterrupt(guard, interrupted -> super.close(interrupted ? Duration.ZERO : timeout));
         }
     }
 }

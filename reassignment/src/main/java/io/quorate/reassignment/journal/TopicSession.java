@@ -211,7 +211,7 @@ final class TopicSession implements JournalSession {
 
     /**
      * Closes the producer and then the lease, which would otherwise renew itself until the JVM ends. The interrupt flag is set aside
-     * meanwhile, because Kafka's producer throws if it is closed on an interrupted thread.
+     * meanwhile, so that an interrupted thread still waits for the lease to be released.
      */
     private static void release(
             JournalProducer producer, @Nullable JournalOwner owner, ClusterPin pin, Duration timeout) {
@@ -219,8 +219,6 @@ final class TopicSession implements JournalSession {
         try (pin;
                 owner) {
             producer.close(interrupted ? Duration.ZERO : timeout);
-        } catch (InterruptException _) {
-            interrupted = true;
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -92,7 +92,7 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
             } catch (InterruptException _) {
                 throw new OperationInterruptedException("records at committed offsets");
             } finally {
-                Consumers.closeEvenIfInterrupted(consumer);
+                Consumers.close(consumer);
             }
         });
     }
