@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -97,8 +98,8 @@ final class ConfigReader {
         List<String> names = new ArrayList<>(listed);
         names.addAll(unlisted);
         names.removeIf(wantedTopics.negate());
-        Replies<String, ConfigSet> replies = calls.configs()
-                .describe(names, ConfigCalls::topicResource, (name, config) -> relevant(config, topicKeys));
+        Replies<String, ConfigSet> replies =
+                calls.configs().describe(names, ConfigCalls::topicResource, new RelevantTopicConfigs(topicKeys));
         return () -> {
             Map<String, ConfigSet> configs = new LinkedHashMap<>();
             List<Gap> gaps = replies.forEachValueCollectingGaps(Gap::topicConfigsSubject, configs::put);
@@ -188,5 +189,13 @@ final class ConfigReader {
             }
         }
         return new ConfigSet(values);
+    }
+
+    /** Unlike a lambda, it equals another one with the same keys, so that concurrent observations can share a read. */
+    private record RelevantTopicConfigs(Set<String> keys) implements BiFunction<String, Config, ConfigSet> {
+        @Override
+        public ConfigSet apply(String topic, Config config) {
+            return relevant(config, keys);
+        }
     }
 }

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
@@ -41,31 +41,44 @@ final class TopicReader {
     Supplier<Observed<Map<String, Topic>>> askTopics(List<String> listed, Set<String> unlisted) {
         List<String> names = new ArrayList<>(listed);
         names.addAll(unlisted);
-        Set<String> leaderInDoubt = ConcurrentHashMap.newKeySet();
-        Replies<String, Topic> replies = describe(names, leaderInDoubt);
+        Replies<String, Described> replies = describe(names);
         return () -> {
             Map<String, Topic> topics = new LinkedHashMap<>();
+            List<String> leaderInDoubt = new ArrayList<>();
             // A topic that was listed and is not described was deleted, or is so new that this broker has not heard of
             // it: a gap, too.
-            List<Gap> gaps = replies.forEachValueCollectingGaps(Gap::topicSubject, topics::put);
+            List<Gap> gaps = replies.forEachValueCollectingGaps(Gap::topicSubject, (name, described) -> {
+                topics.put(name, described.topic());
+                if (described.isLeaderInDoubt()) {
+                    leaderInDoubt.add(name);
+                }
+            });
             gaps.removeIf(gap -> gap.category() == Gap.Category.VANISHED && isAbout(unlisted, gap));
             if (!leaderInDoubt.isEmpty()) {
                 // The next response has a newer list of nodes. If it fails for a topic, the first description stays.
-                describe(List.copyOf(leaderInDoubt), ConcurrentHashMap.newKeySet())
-                        .forEachValueCollectingGaps(Gap::topicSubject, topics::put);
+                describe(leaderInDoubt)
+                        .forEachValueCollectingGaps(
+                                Gap::topicSubject, (name, described) -> topics.put(name, described.topic()));
             }
             return Observed.of(topics, gaps);
         };
     }
 
-    /** Describes topics, and adds those for which {@link #mayHideLeader} holds to {@code leaderInDoubt}. */
-    private Replies<String, Topic> describe(List<String> names, Set<String> leaderInDoubt) {
-        return calls.topics().describe(names, description -> {
-            if (description.partitions().stream().anyMatch(info -> mayHideLeader(info, online))) {
-                leaderInDoubt.add(description.name());
-            }
-            return topic(description);
-        });
+    /** A topic, and whether {@link #mayHideLeader} holds for one of its partitions. */
+    private record Described(Topic topic, boolean isLeaderInDoubt) {}
+
+    /** Unlike a lambda, it equals another one with the same brokers, so that concurrent observations can share a read. */
+    private record Converter(Set<Integer> online) implements Function<TopicDescription, Described> {
+        @Override
+        public Described apply(TopicDescription description) {
+            return new Described(
+                    topic(description),
+                    description.partitions().stream().anyMatch(info -> mayHideLeader(info, online)));
+        }
+    }
+
+    private Replies<String, Described> describe(List<String> names) {
+        return calls.topics().describe(names, new Converter(online));
     }
 
     /**

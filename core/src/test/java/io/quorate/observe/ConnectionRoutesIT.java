@@ -16,11 +16,14 @@ import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -156,6 +159,37 @@ class ConnectionRoutesIT {
                 .isEmpty();
         try (Quorate quorate = Quorate.connect(settings())) {
             assertThat(quorate.observe().onlineBrokers()).hasSize(2);
+        }
+    }
+
+    @Test
+    void hundredsOfCallersShareTheirReadsAndEachSeesItsOwnWrite() throws Exception {
+        int callers = 200;
+        first.delay = Duration.ofMillis(20);
+        second.delay = first.delay;
+        openBoth();
+        try (Quorate quorate = Quorate.connect(settings());
+                var producer =
+                        new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer());
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Callable<Boolean> seesItsWrite = () -> {
+                long written = producer.send(new ProducerRecord<>("orders", 0, "key", "value"))
+                        .get()
+                        .offset();
+                return quorate.topicOperations().latestOffsets("orders").getOrDefault(0, -1L) > written;
+            };
+
+            for (var caller : threads.invokeAll(Collections.nCopies(callers, seesItsWrite))) {
+                assertThat(caller.get()).isTrue();
+            }
+
+            // A plain Admin sends one request to each of the two leaders for each caller.
+            assertThat(quorate.admin().metrics().values())
+                    .filteredOn(metric -> metric.metricName().name().equals("request-total")
+                            && !metric.metricName().tags().containsKey("node-id"))
+                    .singleElement()
+                    .satisfies(requests ->
+                            assertThat((Double) requests.metricValue()).isLessThan(2.0 * callers));
         }
     }
 

@@ -30,7 +30,7 @@ import org.apache.kafka.common.KafkaException;
  * accepts, and has a result for each key. An authorization error names the missing ACL. Immutable.
  *
  * <p>A <b>read</b> returns a {@link Reply} or {@link Replies} without waiting for the response, and is {@linkplain ReadRetry repeated}
- * after a transient error.
+ * after a transient error. Among many callers, it may first wait for its turn in the {@link CallQueue}, as a write does.
  *
  * <p>A <b>write</b> blocks, and returns the error of each key that failed; one without keys throws its error. This class sends it again by
  * itself only if the controller rejected it for a mutation quota. After any other error the caller must read first: see
@@ -281,7 +281,8 @@ public final class AdminCalls {
                 callTimeout,
                 new ReadRetry(admin, callTimeout, retriesReads, overallDeadline),
                 overallDeadline,
-                LibraryConnection.of(admin));
+                LibraryConnection.of(admin),
+                CallQueue.of(admin));
     }
 
     <V> Reply<V> read(Call<String, V> call) {

@@ -57,6 +57,12 @@ import org.apache.kafka.common.resource.ResourceType;
  * marks a missing topic as retriable, and also a timeout, after which a write may have been applied.
  */
 public final class AdminErrors {
+    /** What every feature says about a call that a closed connection has refused or ended. */
+    public static final String QUORATE_IS_CLOSED = "This Quorate has been closed.";
+
+    /** Kafka's client has no error type of its own for this. */
+    private static final String ADMIN_IS_CLOSING = "AdminClient is closing";
+
     private static final int MAX_CAUSES = 20;
 
     private AdminErrors() {}
@@ -221,9 +227,21 @@ public final class AdminErrors {
         return error instanceof UnknownServerException;
     }
 
-    /** Whether the gap was left because the caller has closed its {@code Admin}, for which the client has no error type. */
+    /** The error for a call that a closed connection did not send, or for a read that it no longer waited for. */
+    public static KafkaException errorForClosedConnection() {
+        return new KafkaException(QUORATE_IS_CLOSED, new IllegalStateException(ADMIN_IS_CLOSING));
+    }
+
+    /** Whether a call failed because its {@code Admin} has been closed, by the library or by the application. */
+    public static boolean isClientClosed(Throwable error) {
+        return causeChain(error)
+                .anyMatch(link -> link instanceof IllegalStateException
+                        && String.valueOf(link.getMessage()).contains(ADMIN_IS_CLOSING));
+    }
+
+    /** Whether the gap was left by such a call. {@link #problem} gives it the type with which a closed {@code Admin} fails. */
     public static boolean isClientClosed(Gap gap) {
-        return gap.cause().contains("AdminClient is closing");
+        return gap.errorType().equals(Optional.of(IllegalStateException.class));
     }
 
     /**
@@ -246,7 +264,9 @@ public final class AdminErrors {
 
     /** The problem that an error of a read, or a rejection of a write, stands for. Its message is the {@link #reason}. */
     public static Reason problem(Subject subject, Throwable error) {
-        return Reason.causedBy(unwrap(error), subject, reason(error));
+        return isClientClosed(error)
+                ? Reason.of(IllegalStateException.class, subject, reason(error))
+                : Reason.causedBy(unwrap(error), subject, reason(error));
     }
 
     /** Like {@link #problem}, but a write that got no response may have been applied. */

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes one kind of {@code Admin} request: how to send it for a list of keys (topics, partitions, groups and so on), how to batch the
  * keys, which ACLs it needs, and which of Kafka's traps apply to it. Classes such as {@link TopicCalls} build one for each call with the
- * chained setters, which change this object, and pass it to {@link AdminCalls}. {@link Replies}, {@link ReadRetry} and
- * {@link ZooKeeperGuard} then act on the description.
+ * chained setters, which change this object, and pass it to {@link AdminCalls}. {@link Replies}, {@link ReadRetry},
+ * {@link CallQueue} and {@link ZooKeeperGuard} then act on the description.
  */
 public final class Call<K, V> {
     /** A controller writes at most 10,000 records for a request. Half leaves room for records that it adds itself. */
@@ -43,6 +43,7 @@ public final class Call<K, V> {
     private boolean splittable;
     private int queueLimit = Integer.MAX_VALUE;
     private Optional<Duration> shortFirstTimeout = Optional.empty();
+    private Optional<Object> sharedKind = Optional.empty();
 
     /** Sends one batch, and returns the future of each key. */
     interface Sender<K, V> {
@@ -168,7 +169,7 @@ public final class Call<K, V> {
 
     /**
      * Adds a first attempt with this short timeout, so that the {@linkplain #withPrecheck precheck} soon runs again, for example to notice a
-     * lost leader. The attempt is not shortened if retries are off.
+     * lost leader. The attempt is not shortened if retries are off, or if the client is {@linkplain CallQueue#isBusy busy}.
      */
     Call<K, V> withShortFirstAttempt(Duration timeout) {
         shortFirstTimeout = Optional.of(timeout);
@@ -188,6 +189,26 @@ public final class Call<K, V> {
     Call<K, V> mayOverflowAbove(int keys) {
         queueLimit = keys;
         return this;
+    }
+
+    /**
+     * Marks a read that callers may share while it waits in the {@link CallQueue}. One of them then sends it for the keys of all, and all get
+     * the same objects, so nobody may change a value. Never mark a write.
+     *
+     * @param arguments everything beside the name and the keys that decides the request or its values, such as options and converters.
+     *     Reads are shared if these are equal, so a lambda that captures anything keeps its read to itself
+     */
+    Call<K, V> sharedAs(Object... arguments) {
+        sharedKind = Optional.of(List.of(name, List.of(arguments)));
+        return this;
+    }
+
+    Optional<Object> sharedKind() {
+        return sharedKind;
+    }
+
+    int maxKeysPerBatch() {
+        return maxKeysPerBatch;
     }
 
     int queueLimit() {

@@ -65,10 +65,11 @@ public final class ClusterCalls {
                         ClusterPin.refusal(ClusterPin.ownerOf(admin), clusterId).ifPresent(refusal -> {
                             throw refusal;
                         });
-                        return new Description(clusterId, nodes);
+                        return new Description(clusterId, List.copyOf(nodes));
                     });
                 })
-                .bootstrapping());
+                .bootstrapping()
+                .sharedAs(options));
     }
 
     /**
@@ -120,26 +121,29 @@ public final class ClusterCalls {
                         timeoutMs -> admin.describeMetadataQuorum(
                                         new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
                                 .quorumInfo())
+                .sharedAs()
                 .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
     /** Reads the supported and finalized features from a node that the client chooses. */
     public Reply<FeatureMetadata> describeFeatures() {
         return calls.read(Call.withoutKeys(
-                "ApiVersions",
-                timeoutMs -> admin.describeFeatures(new DescribeFeaturesOptions().timeoutMs(timeoutMs))
-                        .featureMetadata()));
+                        "ApiVersions",
+                        timeoutMs -> admin.describeFeatures(new DescribeFeaturesOptions().timeoutMs(timeoutMs))
+                                .featureMetadata())
+                .sharedAs());
     }
 
     /** Reads the supported and finalized features from one node. Throws if kafka-clients is older than 4.2. */
     public Reply<FeatureMetadata> describeFeatures(int nodeId) {
         ClientFeature.NODE_FEATURES.require();
         return calls.read(Call.withoutKeys(
-                "ApiVersions",
-                timeoutMs -> admin.describeFeatures(new DescribeFeaturesOptions()
-                                .timeoutMs(timeoutMs)
-                                .nodeId(nodeId))
-                        .featureMetadata()));
+                        "ApiVersions",
+                        timeoutMs -> admin.describeFeatures(new DescribeFeaturesOptions()
+                                        .timeoutMs(timeoutMs)
+                                        .nodeId(nodeId))
+                                .featureMetadata())
+                .sharedAs(nodeId));
     }
 
     /**

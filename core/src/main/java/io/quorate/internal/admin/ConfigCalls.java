@@ -77,7 +77,7 @@ public final class ConfigCalls {
 
     /**
      * Reads the configs of each key's resource, and converts them as they arrive. The client sends the request for a broker's configs to
-     * that broker, so a dead broker delays no other reply.
+     * that broker, so a dead broker delays no other reply. Callers with equal converters may get the same values, and must not change them.
      */
     public <K, T> Replies<K, T> describe(
             Collection<K> keys, Function<K, ConfigResource> resource, BiFunction<K, Config, T> convert) {
@@ -96,6 +96,8 @@ public final class ConfigCalls {
         // The precheck below fails a key without sending it if the brokers are too old for its type of resource. This
         // map caches that verdict for each type, because it takes requests of its own.
         Map<ConfigTypeSupport, Optional<KafkaException>> unsupportedErrors = new HashMap<>();
+        // Other resources are shared only with a read of the same keys, because one of them can fail a whole request.
+        boolean areTopics = keys.stream().allMatch(key -> resource.apply(key).type() == ConfigResource.Type.TOPIC);
         return calls.read(
                 keys,
                 new Call<K, T>("DescribeConfigs", (batch, timeoutMs) -> {
@@ -110,6 +112,7 @@ public final class ConfigCalls {
                                         resource.apply(key).type().name()))
                                 .flatMap(support -> unsupportedErrors.computeIfAbsent(
                                         support, _ -> support.errorIfUnsupported(calls.withoutRetries()))))
+                        .sharedAs(areTopics ? ConfigResource.Type.TOPIC : List.copyOf(keys), resource, convert, options)
                         .readsZooKeeper(
                                 key -> resource.apply(key).type() == ConfigResource.Type.TOPIC,
                                 (client, batch) -> client.describeConfigs(
@@ -148,8 +151,16 @@ public final class ConfigCalls {
         return describe(
                 nodeIds,
                 ConfigCalls::brokerResource,
-                (key, config) -> convert.apply(config),
+                new IgnoringKey<>(convert),
                 () -> new DescribeConfigsOptions().includeSynonyms(true));
+    }
+
+    /** Unlike a lambda, it equals another one with the same converter, so that the reads can be {@linkplain Call#sharedAs shared}. */
+    private record IgnoringKey<T>(Function<Config, T> convert) implements BiFunction<Integer, Config, T> {
+        @Override
+        public T apply(Integer nodeId, Config config) {
+            return convert.apply(config);
+        }
     }
 
     /**

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * answer. {@code Admin} assigns those to an idle broker, so the second request avoids the broker that holds the first.
  *
  * <p>The losing request is left to finish. If it timed out, the client would close its connection, and the next request for the slow broker
- * would have to wait for a new one.
+ * would have to wait for a new one. A {@linkplain CallQueue#isBusy busy} client gets no second request, which would only lengthen its queue.
  */
 final class HedgedRead {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -28,7 +28,7 @@ final class HedgedRead {
     static <K, V> Replies<K, V> firstAnswered(Supplier<Replies<K, V>> send, Duration delay, Deadline end) {
         Replies<K, V> first = send.get();
         await(() -> !first.isPending(), end.cap(delay));
-        if (!first.isPending() || end.hasPassed()) {
+        if (!first.isPending() || end.hasPassed() || first.isClientBusy()) {
             return first;
         }
         Replies<K, V> second = send.get();

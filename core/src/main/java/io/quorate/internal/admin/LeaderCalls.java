@@ -100,6 +100,7 @@ public final class LeaderCalls {
                     return Call.converted(calls.admin().listOffsets(specs, options)::partitionResult, convert);
                 })
                 .maxKeysPerBatch(MAX_PARTITIONS)
+                .sharedAs(query, convert)
                 .mayOverflowAbove(MAX_REMOTE_LOOKUPS)
                 .needsAcl(partition -> RequiredAcl.topic(AclOperation.DESCRIBE, partition.topic()));
     }

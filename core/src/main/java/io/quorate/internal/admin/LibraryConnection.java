@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Endpoint;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -30,6 +31,15 @@ public interface LibraryConnection extends ZooKeeperGuard.Connection {
     /** Waits until a call may be sent. Returns empty then, and otherwise the error with which the call must fail. */
     Optional<KafkaException> awaitUsableClient(Deadline limit);
 
+    /** Whether the owner has begun to close this connection. */
+    boolean isClosed();
+
+    /** The queue in which the callers of this connection take turns. */
+    CallQueue callQueue();
+
+    /** The rounds in which {@link TopicDefaultsReader} asks single brokers. */
+    SharedRounds<TopicDefaultsReader.Question, ConfigSet> topicDefaultsRounds();
+
     /** The guard through which each batch of a call is sent. */
     ZooKeeperGuard zooKeeperGuard();
 
@@ -39,7 +49,7 @@ public interface LibraryConnection extends ZooKeeperGuard.Connection {
     /** The error that ends the wait for a response early, because no response can come. */
     Optional<KafkaException> reasonToStopWaiting();
 
-    /** The error itself, or the rejected login that has caused it. */
+    /** The error itself, or the rejected login or the {@code close} that has caused it. */
     KafkaException causeOfFailedCall(KafkaException error);
 
     /** Starts a diagnosis in the background, unless there is a recent one. */

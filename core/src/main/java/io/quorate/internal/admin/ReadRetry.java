@@ -5,6 +5,7 @@ import io.github.resilience4j.core.IntervalFunction;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryConfig;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.TimeOutsideQueue;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.Collections;
@@ -42,7 +43,9 @@ final class ReadRetry {
     private final Deadline overallDeadline;
 
     /** The client's timeouts run on the system clock, whichever clock the caller has. */
-    private final long start = Time.system().nanos();
+    private final Time time = TimeOutsideQueue.ofThisThread();
+
+    private final long start = time.nanos();
 
     /**
      * Whether an application's own client had an open connection after an unanswered attempt. It is remembered, because the client has no
@@ -55,6 +58,11 @@ final class ReadRetry {
         this.timeout = timeout;
         this.enabled = enabled;
         this.overallDeadline = overallDeadline;
+    }
+
+    /** False for every write. */
+    boolean isEnabled() {
+        return enabled;
     }
 
     /**
@@ -126,6 +134,6 @@ final class ReadRetry {
     }
 
     private Duration elapsed() {
-        return Duration.ofNanos(Time.system().nanos() - start);
+        return Duration.ofNanos(time.nanos() - start);
     }
 }

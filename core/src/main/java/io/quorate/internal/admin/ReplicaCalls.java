@@ -7,6 +7,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.topic.ByPartition;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,11 +53,13 @@ public final class ReplicaCalls {
 
     public Reply<Map<TopicPartition, PartitionReassignment>> listReassignments() {
         return calls.read(Call.withoutKeys(
-                        "ListPartitionReassignments",
-                        timeoutMs -> admin.listPartitionReassignments(
-                                        new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
-                                .reassignments())
-                .needsClusterAcl(AclOperation.DESCRIBE));
+                                "ListPartitionReassignments",
+                                timeoutMs -> admin.listPartitionReassignments(
+                                                new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
+                                        .reassignments())
+                        .sharedAs()
+                        .needsClusterAcl(AclOperation.DESCRIBE))
+                .map(LinkedHashMap::new);
     }
 
     /** Lists the reassignments of only these partitions, so that the response does not grow with the reassignments of other topics. */

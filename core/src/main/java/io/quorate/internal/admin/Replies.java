@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.TimeOutsideQueue;
 import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +47,9 @@ public final class Replies<K, V> {
     private final Call<K, V> call;
     /** Empty for an application's own client, whose calls get no wait for the cluster, no {@link ZooKeeperGuard} and no diagnosis. */
     private final Optional<LibraryConnection> connection;
-    /** The end of the call timeout, counted from the creation of this object. A retry may extend beyond it. */
+
+    private final CallQueue queue;
+    /** The end of the call timeout, counted from the creation of this object without the waits in the queue. A retry may extend beyond it. */
     private final Deadline callDeadline;
     /**
      * Whether the connection was down at the start. The call is then sent only when it is awaited, so that several calls spend their
@@ -67,7 +71,7 @@ public final class Replies<K, V> {
     private boolean waitHasRunOut;
 
     private boolean diagnosisStarted;
-    /** Set once a diagnosis has shown that the client cannot connect. Every key that is still open then fails with it, without a retry. */
+    /** Set once there is a {@link #reasonToStopWaiting}. Every key that is still open then fails with it, without a retry. */
     private Optional<KafkaException> definiteFailure = Optional.empty();
 
     Replies(
@@ -76,9 +80,11 @@ public final class Replies<K, V> {
             Duration timeout,
             ReadRetry retry,
             Deadline overallDeadline,
-            Optional<LibraryConnection> connection) {
+            Optional<LibraryConnection> connection,
+            CallQueue queue) {
         this.connection = connection;
-        this.callDeadline = Deadline.after(overallDeadline.cap(timeout));
+        this.queue = queue;
+        this.callDeadline = Deadline.after(overallDeadline.cap(timeout), TimeOutsideQueue.ofThisThread());
         this.call = call;
         this.timeout = timeout;
         this.retry = retry;
@@ -146,6 +152,10 @@ public final class Replies<K, V> {
         return slots.stream().anyMatch(slot -> slot.future != null && !slot.future.isDone());
     }
 
+    boolean isClientBusy() {
+        return queue.isBusy();
+    }
+
     /** Whether every key has its value, or an error that a retry would not change. Does not wait. */
     boolean isAnswered() {
         if (isPending()) {
@@ -191,7 +201,7 @@ public final class Replies<K, V> {
         for (int from = 0; from < rejected.size(); from += limit) {
             List<Slot> batch = rejected.subList(from, Math.min(from + limit, rejected.size()));
             batch.forEach(slot -> slot.failure = null);
-            sendBatches(batch, timeout); // their brokers have just responded, so the precheck need not run again
+            sendInTurn(batch, timeout); // their brokers have just responded, so the precheck need not run again
             awaitWithRetry(batch);
             if (batch.stream().allMatch(slot -> slot.failure != null)) {
                 return;
@@ -283,32 +293,46 @@ public final class Replies<K, V> {
             slot.failure = reasonToWithhold.apply(slot.key).orElse(null);
             slot.withheld = slot.failure != null;
         }
-        sendBatches(toSend.stream().filter(slot -> !slot.withheld).toList(), remainingTimeout);
+        // A short attempt would expire behind the requests of other callers.
+        boolean isTooShort = call.shortFirstTimeout().equals(Optional.of(attemptTimeout)) && queue.isBusy();
+        sendInTurn(toSend.stream().filter(slot -> !slot.withheld).toList(), isTooShort ? timeout : remainingTimeout);
+    }
+
+    /** Gives each key a future, as soon as the {@link CallQueue} has let this caller or another one send it. */
+    private void sendInTurn(List<Slot> toSend, Duration requestTimeout) {
+        if (toSend.isEmpty()) {
+            return;
+        }
+        Iterator<Future<V>> futures = queue.send(new CallQueue.Attempt<>(
+                        call,
+                        keys(toSend),
+                        requestTimeout,
+                        overallDeadline,
+                        (keys, deadline) -> sendBatches(keys, requestTimeout, deadline)))
+                .iterator();
+        toSend.forEach(slot -> slot.future = futures.next());
     }
 
     /**
      * Sends all batches of these keys without waiting for responses, through the {@link ZooKeeperGuard} if the client is the library's.
-     * Each key gets a future, or a failure if the overall deadline has passed or the client throws.
+     * The future of a key has already failed if the deadline has passed or the client throws.
      */
-    private void sendBatches(List<Slot> toSend, Duration remainingTimeout) {
-        for (List<Slot> batch : call.splitIntoBatches(toSend, slot -> slot.key)) {
-            if (overallDeadline.hasPassed()) {
-                KafkaException late = overallDeadline.exceededError("Could not send " + call.name());
-                batch.forEach(slot -> slot.failure = late);
-                continue;
-            }
+    private List<Future<V>> sendBatches(List<K> keys, Duration requestTimeout, Deadline deadline) {
+        List<Future<V>> futures = new ArrayList<>();
+        for (List<K> batch : call.splitIntoBatches(keys, key -> key)) {
             try {
-                Iterator<? extends Future<V>> futures = connection
-                        .<List<? extends Future<V>>>map(libraryConnection -> libraryConnection
-                                .zooKeeperGuard()
-                                .send(call, keys(batch), overallDeadline.cap(remainingTimeout)))
-                        .orElseGet(() -> call.send(keys(batch), overallDeadline.cap(remainingTimeout)))
-                        .iterator();
-                batch.forEach(slot -> slot.future = futures.next());
+                if (deadline.hasPassed()) {
+                    throw deadline.exceededError("Could not send " + call.name());
+                }
+                futures.addAll(
+                        connection.isPresent()
+                                ? connection.get().zooKeeperGuard().send(call, batch, deadline.cap(requestTimeout))
+                                : call.send(batch, deadline.cap(requestTimeout)));
             } catch (KafkaException e) {
-                batch.forEach(slot -> slot.failure = call.explainError(slot.key, e));
+                futures.addAll(Collections.nCopies(batch.size(), CompletableFuture.<V>failedFuture(e)));
             }
         }
+        return futures;
     }
 
     /**
@@ -334,7 +358,7 @@ public final class Replies<K, V> {
                 if (waitEnd.hasPassed() || overallDeadline.hasPassed()) {
                     throw e;
                 }
-                definiteFailure = connection.flatMap(LibraryConnection::reasonToStopWaiting);
+                definiteFailure = connection.flatMap(this::reasonToStopWaiting);
                 if (!diagnosisStarted
                         && callDeadline
                                         .timeLeft()
@@ -348,6 +372,13 @@ public final class Replies<K, V> {
             }
         }
         throw new ExecutionException(definiteFailure.get());
+    }
+
+    /** A closed connection lets pending calls end. A write waits for that, because its outcome would otherwise be unknown. */
+    private Optional<KafkaException> reasonToStopWaiting(LibraryConnection libraryConnection) {
+        return libraryConnection.isClosed() && retry.isEnabled()
+                ? Optional.of(AdminErrors.errorForClosedConnection())
+                : libraryConnection.reasonToStopWaiting();
     }
 
     private List<K> keys(List<Slot> some) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,10 +44,13 @@ public final class TopicCalls {
     /** Lists the topics that the principal may describe, including internal topics. */
     public Reply<Set<String>> listNames() {
         return calls.read(Call.withoutKeys(
-                "Metadata",
-                timeoutMs -> admin.listTopics(
-                                new ListTopicsOptions().timeoutMs(timeoutMs).listInternal(true))
-                        .names()));
+                                "Metadata",
+                                timeoutMs -> admin.listTopics(new ListTopicsOptions()
+                                                .timeoutMs(timeoutMs)
+                                                .listInternal(true))
+                                        .names())
+                        .sharedAs())
+                .map(LinkedHashSet::new);
     }
 
     /**
@@ -79,6 +83,7 @@ public final class TopicCalls {
                                 admin.describeTopics(batch, options.get().timeoutMs(timeoutMs))
                                         .topicNameValues()::get,
                                 convert))
+                .sharedAs(convert, options)
                 .needsAcl(name -> RequiredAcl.topic(AclOperation.DESCRIBE, name));
     }
 

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
@@ -17,8 +22,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.KafkaException;
@@ -30,12 +37,14 @@ import org.slf4j.LoggerFactory;
  * declarations, config changes and restores use it before a change that could delete records under another broker's default.
  *
  * <p>A topic's description has the defaults of the broker that answers, and {@code Admin} cannot address that request. But it prefers a
- * broker to which it has an idle connection. So each broker gets a short-lived client that connects to no other.
+ * broker to which it has an idle connection. So each broker gets a short-lived client that connects to no other. Callers share
+ * these clients in {@link SharedRounds}, so a connection has at most one for each broker.
  *
  * <p>An answer is discarded if the client's metrics show that it has used another broker.
  *
  * <ul>
- *   <li>The brokers are asked concurrently, for at most 5 s, the call timeout, or a quarter of the caller's remaining time.
+ *   <li>The brokers are asked concurrently, for at most 5 s, the call timeout, or a quarter of the caller's remaining time. The wait
+ *       for another caller's round comes on top.
  *   <li>A declaration also asks them before it adds partitions to a topic that inherits {@code cleanup.policy}, because any of them may
  *       compact it. A start-up check with nothing to change asks no broker.
  *   <li>The answers only add risks. A plan's facts keep the value of the broker that described the topic first, so stored tickets mean the
@@ -56,6 +65,12 @@ public final class TopicDefaultsReader {
     private static final ConfigSet NO_ANSWER = new ConfigSet(Map.of());
 
     private final AdminCalls calls;
+
+    /** A broker to ask. */
+    public record Target(String clusterId, int nodeId, Endpoint endpoint) {}
+
+    /** Asks which values a topic inherits from a broker. */
+    public record Question(Target target, String topic) {}
 
     public TopicDefaultsReader(AdminCalls calls) {
         this.calls = calls;
@@ -86,7 +101,7 @@ public final class TopicDefaultsReader {
         Map<Integer, ConfigSet> defaults = new TreeMap<>();
         topicsByBroker.keySet().forEach(broker -> defaults.put(broker, NO_ANSWER));
         defaults.putAll(LibraryConnection.of(calls.admin())
-                .map(connection -> askWithNewClients(connection, state, topicsByBroker, limit))
+                .map(connection -> askInNextRound(connection, state, topicsByBroker, limit))
                 .orElseGet(() -> readBrokerConfigs(topicsByBroker.keySet(), brokerConfigGaps, limit)));
         return state.toBuilder().describedTopicDefaults(defaults).build();
     }
@@ -122,64 +137,97 @@ public final class TopicDefaultsReader {
                 .orElse(Map.of());
     }
 
-    private static Map<Integer, ConfigSet> askWithNewClients(
+    /** Leaves most of the caller's time for the change, also if another caller's round is running. */
+    private Map<Integer, ConfigSet> askInNextRound(
             LibraryConnection connection,
             ClusterState state,
             Map<Integer, List<String>> topicsByBroker,
             Duration limit) {
+        List<Question> questions = new ArrayList<>();
+        topicsByBroker.forEach((nodeId, topics) -> {
+            Target target = new Target(
+                    state.clusterId(),
+                    nodeId,
+                    state.broker(nodeId).orElseThrow().endpoint());
+            topics.forEach(topic -> questions.add(new Question(target, topic)));
+        });
+        Duration wait = Collections.min(
+                List.of(MAX_WAIT.multipliedBy(2), calls.timeLeft().dividedBy(2)));
+        Map<Question, ConfigSet> answers = connection
+                .topicDefaultsRounds()
+                .read(
+                        questions,
+                        limit,
+                        (all, roundLimit) -> askWithNewClients(connection, all, roundLimit),
+                        wait.plus(CLOSE_WAIT.multipliedBy(2)));
+        Map<Integer, Map<String, ConfigValue>> values = new TreeMap<>();
+        questions.forEach(question -> values.computeIfAbsent(question.target().nodeId(), _ -> new HashMap<>())
+                .putAll(answers.getOrDefault(question, NO_ANSWER).values()));
+        Map<Integer, ConfigSet> defaults = new TreeMap<>();
+        values.forEach((nodeId, ofBroker) -> defaults.put(nodeId, new ConfigSet(ofBroker)));
+        return defaults;
+    }
+
+    /** One round, with one client for each broker. */
+    private static Map<Question, ConfigSet> askWithNewClients(
+            LibraryConnection connection, Set<Question> questions, Duration limit) {
         Deadline deadline = Deadline.after(limit);
-        Map<Integer, CompletableFuture<ConfigSet>> answers = new TreeMap<>();
-        topicsByBroker.forEach((nodeId, topics) -> answers.put(
-                nodeId,
-                SharedWork.start(() ->
-                        ask(connection, state.clusterId(), state.broker(nodeId).orElseThrow(), topics, deadline))));
+        Map<Target, CompletableFuture<Map<String, ConfigSet>>> answers = new HashMap<>();
+        questions.stream()
+                .collect(groupingBy(Question::target, mapping(Question::topic, toList())))
+                .forEach((target, topics) ->
+                        answers.put(target, SharedWork.start(() -> ask(connection, target, topics, deadline))));
         // Creating a client can block in a login. Its thread still closes it if this one has stopped waiting.
         Deadline waitEnd = Deadline.after(limit.plus(CLOSE_WAIT));
-        Map<Integer, ConfigSet> defaults = new TreeMap<>();
-        answers.forEach((nodeId, answer) -> {
+        Map<Question, ConfigSet> defaults = new HashMap<>();
+        answers.forEach((target, answer) -> {
             if (SharedWork.endsWithin(answer, waitEnd.timeLeft())) {
-                defaults.put(nodeId, answer.join());
+                answer.join().forEach((topic, values) -> defaults.put(new Question(target, topic), values));
             }
         });
         return defaults;
     }
 
-    private static ConfigSet ask(
-            LibraryConnection connection, String clusterId, Broker broker, List<String> topics, Deadline deadline) {
+    private static Map<String, ConfigSet> ask(
+            LibraryConnection connection, Target target, List<String> topics, Deadline deadline) {
         try {
-            Admin client = connection.createClientOf(broker.endpoint());
+            Admin client = connection.createClientOf(target.endpoint());
             try {
-                return describeAt(client, clusterId, broker.nodeId(), topics, deadline);
+                return describeAt(client, target, topics, deadline);
             } finally {
                 client.close(Duration.ZERO);
             }
         } catch (KafkaException e) {
-            LOG.debug("Could not ask broker {} for the defaults of its topics", broker.nodeId(), e);
-            return NO_ANSWER;
+            LOG.debug("Could not ask broker {} for the defaults of its topics", target.nodeId(), e);
+            return Map.of();
         }
     }
 
-    private static ConfigSet describeAt(
-            Admin client, String clusterId, int nodeId, List<String> topics, Deadline deadline) {
+    private static Map<String, ConfigSet> describeAt(
+            Admin client, Target target, List<String> topics, Deadline deadline) {
         Duration left = deadline.timeLeft();
         AdminCalls direct = new AdminCalls(client, left).withoutRetries().within(left);
         // This request opens the connection that the client then prefers. A denial does that too.
-        Optional<KafkaException> silence = direct.cluster().ping(nodeId).error().filter(AdminErrors::isTransient);
+        Optional<KafkaException> silence =
+                direct.cluster().ping(target.nodeId()).error().filter(AdminErrors::isTransient);
         if (silence.isPresent()) {
             throw silence.get();
         }
         // From here, the broker's advertised address may lead to a broker of another cluster that has the same id.
-        if (!clusterId.equals(direct.cluster().describe().get().clusterId())) {
-            return NO_ANSWER;
+        if (!target.clusterId().equals(direct.cluster().describe().get().clusterId())) {
+            return Map.of();
         }
-        Map<String, ConfigValue> defaults = new HashMap<>();
-        direct.configs()
-                .describe(topics, ConfigCalls::topicResource, (topic, config) -> inheritedValues(config))
+        // Most topics inherit the same values, which are kept once.
+        Map<ConfigSet, ConfigSet> distinct = new ConcurrentHashMap<>();
+        Map<String, ConfigSet> defaults = direct.configs()
+                .describe(
+                        topics,
+                        ConfigCalls::topicResource,
+                        (topic, config) ->
+                                distinct.computeIfAbsent(new ConfigSet(inheritedValues(config)), values -> values))
                 .observed(Gap::topicSubject)
-                .orElse(Map.of())
-                .values()
-                .forEach(defaults::putAll);
-        return hasUsedAnotherBroker(client, nodeId) ? NO_ANSWER : new ConfigSet(defaults);
+                .orElse(Map.of());
+        return hasUsedAnotherBroker(client, target.nodeId()) ? Map.of() : defaults;
     }
 
     private static Map<String, ConfigValue> inheritedValues(Config topic) {

@@ -21,9 +21,12 @@
  *       {@link RequiredAcl}s as a {@link Call}, for which {@link AdminCalls} creates {@link Replies}.
  *   <li>(c) If the client is not connected, the call waits up to 2 s for it to connect or to be marked as down. If it is down, the call is
  *       postponed until it is awaited. It then checks the bootstrap addresses, with pauses of 200 ms, for the rest of its timeout (at least
- *       a quarter). If none becomes usable, or a diagnosis blames a setting, it fails without a retry.
+ *       a quarter). If none becomes usable, or a diagnosis blames a setting, it fails without a retry. So it does
+ *       once the connection is closed.
  *   <li>The call's precheck fails the keys that must not be sent, such as partitions without a leader. The others are sent in batches (by
  *       default 200 keys), all at once, or one after another for a sequential call.
+ *       If many callers use the client, they first wait for a turn in its {@link CallQueue}, where a read may join an equal one that has not
+ *       been sent. That wait counts against the overall deadline, but not against the call timeout.
  *   <li>(c) For keys that need ZooKeeper, {@link ZooKeeperGuard} waits up to a tenth of the timeout to learn from
  *       {@code MetadataStoreDetector} whether the cluster may use it. If so, such batches go one at a time, each attempt for at most one
  *       {@code request.timeout.ms}. After an attempt without a response, they are held back until {@link ZooKeeperProbe} allows them again,
@@ -32,7 +35,8 @@
  *       stops early if the client has never worked and a diagnosis blames a setting.
  *   <li>{@link AdminErrors} classifies each error. After a transient one, {@link ReadRetry} pauses about 50 ms and repeats the failed keys
  *       once, from the wait for a usable address on, with the rest of the timeout but at least a quarter. A read from partition leaders has
- *       a short first attempt, and gets a second retry. With an application's own client that may be stuck on a frozen broker, the reads
+ *       a short first attempt unless the client is busy, and gets a second retry.
+ *       With an application's own client that may be stuck on a frozen broker, the reads
  *       with which operations begin (such as describing the cluster or listing groups) are repeated for up to four timeouts or 40 s,
  *       whichever is less.
  *   <li>If the {@link Call} asks for it, {@link Replies} halves a batch whose response cannot be parsed, and repeats in small batches the
@@ -41,8 +45,8 @@
  *       feature then gets a value or an error for each key.
  * </ol>
  *
- * <p>If the feature asks for it ({@link AdminCalls#hedgedAfter}), {@link HedgedRead} repeats steps 2 to 4 once while a response is late.
- * The remaining steps apply to the request that is answered first.
+ * <p>If the feature asks for it ({@link AdminCalls#hedgedAfter}), {@link HedgedRead} repeats steps 2 to 4 once while a response is late and
+ * the client is not busy. The remaining steps apply to the request that is answered first.
  *
  * <h3>A write</h3>
  *
@@ -72,6 +76,8 @@
  * <ul>
  *   <li>A read repeats only its failed keys, once; a denial is never repeated; a write that timed out is repeated only if a recheck says
  *       so; nothing is sent after the overall deadline: {@code AdminCallsTest}.
+ *   <li>No caller gets the answer to a request that was sent before it asked; the wait behind other callers shortens no timeout, and causes
+ *       no retry or second request: {@code CallQueueTest}, {@code SharedRoundsTest}.
  *   <li>A hedged read keeps the overall deadline and the usual retry, and a write is never hedged: {@code HedgedReadTest}.
  *   <li>While ZooKeeper is down, a request is resent only after a probe has had a response, and never after its timeout:
  *       {@code ZooKeeperGuardTest}. Probes stay few, and notice the end of even a long outage: {@code ZooKeeperProbeTest}.

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.connection;
 
+import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Endpoint;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Call;
+import io.quorate.internal.admin.CallQueue;
 import io.quorate.internal.admin.ClusterPin;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Deadline;
 import io.quorate.internal.admin.LibraryConnection;
 import io.quorate.internal.admin.Replies;
+import io.quorate.internal.admin.SharedRounds;
 import io.quorate.internal.admin.SharedWork;
+import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.admin.ZooKeeperGuard;
 import io.quorate.internal.admin.ZooKeeperProbe;
 import io.quorate.internal.poll.Poller;
@@ -19,6 +23,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -64,7 +69,7 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
     /** The limit of the background check of silent addresses: twice the default request timeout of Kafka's clients. */
     private static final Duration SLOW_CHECK_LIMIT = Duration.ofMinutes(1);
 
-    /** The pause between two bootstrap checks of a waiting call, and the least time that a check gets. */
+    /** The pause between two bootstrap checks of a waiting call, and the least time that a check gets. Calls share a check for as long. */
     private static final Duration CHECK_PAUSE = Duration.ofMillis(200);
 
     final ClientContext context;
@@ -72,6 +77,13 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
     /** The settings at the creation of this connection, with the variables of config providers filled in. They are never refreshed. */
     final Map<String, Object> resolvedSettings;
 
+    /** The rounds in which {@link BrokerCertificates} asks the brokers. */
+    final SharedRounds<Endpoint, X509Certificate> certificateRounds = new SharedRounds<>();
+
+    private final SharedRounds<TopicDefaultsReader.Question, ConfigSet> topicDefaultsRounds = new SharedRounds<>();
+    private final CallQueue callQueue = new CallQueue();
+    private final SharedBootstrapCheck sharedCheck =
+            new SharedBootstrapCheck(this::checkBootstrapAddresses, CHECK_PAUSE);
     private final ZooKeeperProbe zooKeeperProbe;
     private final ZooKeeperGuard zooKeeperGuard;
     private final Supplier<Map<String, Object>> settingsResolver;
@@ -244,8 +256,8 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
 
     /**
      * Whether a call may be sent now, which is so unless the client is marked as down. If the client has no connection, this first waits up
-     * to two seconds, within the limit, for it to connect or to be marked as down. It is true after {@code close}, so that Kafka's client
-     * rejects the call itself.
+     * to two seconds, within the limit, for it to connect or to be marked as down. It is true after {@code close}, so that the call fails
+     * without a delay.
      */
     @Override
     public boolean isUpAfterBriefWait(Duration limit) {
@@ -270,8 +282,7 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
     @Override
     public Optional<KafkaException> awaitUsableClient(Deadline limit) {
         while (!isUpAfterBriefWait(limit.timeLeft())) {
-            BootstrapCheck check =
-                    checkBootstrapAddresses(Collections.max(List.of(limit.cap(FRESHNESS_LIMIT), CHECK_PAUSE)));
+            BootstrapCheck check = awaitSharedCheck(Collections.max(List.of(limit.cap(FRESHNESS_LIMIT), CHECK_PAUSE)));
             if (check.isUsable()) {
                 return rejectionOfSuccessor(limit).or(this::replaceClientIfDown);
             }
@@ -292,7 +303,7 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
                 return Optional.of(AdminErrors.errorForFailedCheck(check.describeFailure()));
             }
         }
-        return Optional.empty();
+        return closed ? Optional.of(AdminErrors.errorForClosedConnection()) : Optional.empty();
     }
 
     /** The error with which a call must fail during a {@link LoginBackoff}, instead of replacing the client. */
@@ -346,13 +357,38 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
      */
     @Override
     public Optional<KafkaException> reasonToStopWaiting() {
-        return current.neverWorked() ? diagnoseDefiniteFailure(Duration.ZERO) : Optional.empty();
+        return !closed && current.neverWorked() ? diagnoseDefiniteFailure(Duration.ZERO) : Optional.empty();
     }
 
-    /** Kafka's client ends its pending calls with a timeout when it is closed. If failed logins have closed it, this names them instead. */
+    /**
+     * Kafka's client ends its pending calls with a timeout when it is closed, and refuses later ones. If failed logins have closed it, this
+     * names them instead. If it was closed for being down while the call waited for its turn, a read may go on with the successor.
+     */
     @Override
     public KafkaException causeOfFailedCall(KafkaException error) {
-        return error instanceof TimeoutException && current.isLockedOut() ? WatchedAdmin.rejectedLogin() : error;
+        boolean wasRefused = AdminErrors.isClientClosed(error);
+        if (wasRefused && closed) {
+            return AdminErrors.errorForClosedConnection();
+        }
+        KafkaException cause = wasRefused
+                ? AdminErrors.errorForFailedCheck("The client has lost its connection to the cluster.")
+                : error;
+        return cause instanceof TimeoutException && current.isLockedOut() ? WatchedAdmin.rejectedLogin() : cause;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    public CallQueue callQueue() {
+        return callQueue;
+    }
+
+    @Override
+    public SharedRounds<TopicDefaultsReader.Question, ConfigSet> topicDefaultsRounds() {
+        return topicDefaultsRounds;
     }
 
     @Override
@@ -372,12 +408,14 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
 
     @Override
     public void startDiagnosis() {
-        context.diagnoser().diagnose(ClientContext.DIAGNOSIS_MAX_AGE, Duration.ZERO);
+        if (!closed) {
+            context.diagnoser().diagnose(ClientContext.DIAGNOSIS_MAX_AGE, Duration.ZERO);
+        }
     }
 
     @Override
     public KafkaException explain(KafkaException error, Duration wait) {
-        return context.explain(error, wait);
+        return closed ? error : context.explain(error, wait);
     }
 
     private Optional<KafkaException> diagnoseDefiniteFailure(Duration wait) {
@@ -385,6 +423,13 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
                 .diagnose(FRESHNESS_LIMIT, wait)
                 .filter(Diagnoser.Fault::definite)
                 .map(fault -> AdminErrors.errorForDefiniteFault(fault.diagnosis(), fault.error()));
+    }
+
+    /** A check that has not ended within the limit is waiting for silent addresses. */
+    private BootstrapCheck awaitSharedCheck(Duration limit) {
+        return sharedCheck
+                .await(limit)
+                .orElseGet(() -> BootstrapCheck.withoutAnswers(providedAddresses.applyTo(resolvedSettings)));
     }
 
     /** Checks the bootstrap addresses, and records those with another protocol, which later clients of this context leave out. */
@@ -495,7 +540,7 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
      */
     private WatchedAdmin prepareClientForApplicationCall(Object[] arguments) {
         if (!closed && current.isDown()) {
-            BootstrapCheck check = checkBootstrapAddresses(CONNECT_WAIT);
+            BootstrapCheck check = awaitSharedCheck(CONNECT_WAIT);
             if (check.allAnswersAreAmong(BootstrapCheck.Answer.OTHER_PROTOCOL)) {
                 throw new KafkaException(check.describeFailure());
             }

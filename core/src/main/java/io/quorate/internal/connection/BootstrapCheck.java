@@ -88,10 +88,17 @@ final class BootstrapCheck {
         return run(resolved, limit, address -> new byte[0]);
     }
 
+    /** A check in which every address is silent. */
+    static BootstrapCheck withoutAnswers(Map<String, Object> resolved) {
+        BootstrapCheck check = new BootstrapCheck();
+        BootstrapAddresses.validAddressesIn(resolved).forEach(address -> check.answers.put(address, Answer.SILENT));
+        return check;
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // the completion service hands them out
     private static BootstrapCheck run(
             Map<String, Object> resolved, Duration limit, Function<Endpoint, byte[]> tlsHelloFor) {
-        BootstrapCheck check = new BootstrapCheck();
+        BootstrapCheck check = withoutAnswers(resolved);
         ExecutorService threads = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "quorate-bootstrap-check");
             thread.setDaemon(true);
@@ -99,8 +106,7 @@ final class BootstrapCheck {
         });
         try {
             CompletionService<Map.Entry<Endpoint, Answer>> done = new ExecutorCompletionService<>(threads);
-            for (Endpoint address : BootstrapAddresses.validAddressesIn(resolved)) {
-                check.answers.put(address, Answer.SILENT);
+            for (Endpoint address : check.answers.keySet()) {
                 done.submit(() -> Map.entry(
                         address, testAddress(address, usesTls(resolved) ? tlsHelloFor.apply(address) : null, limit)));
             }

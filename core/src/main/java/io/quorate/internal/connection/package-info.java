@@ -30,8 +30,9 @@
  *       the last of them was sent at least 0.5 s ago (5 s if the client replaced one that had just been marked as down for a failed login
  *       while idle), and each direct call of the application is older than twice its timeout. A placeholder is closed when it is replaced.
  *   <li><b>Replaced.</b> {@link AdminConnection} replaces only a client that is down, and only because of a call. A call of the library
- *       waits until a {@link BootstrapCheck} passes; if an address is silent, a background check of up to a minute can also do the
- *       replacing. A direct call of the application gets a new client after one check of up to 2 s, unless every address speaks another
+ *       waits until a {@link BootstrapCheck} passes, which all calls share ({@link SharedBootstrapCheck}); if an address is silent, a
+ *       background check of up to a minute can also do the replacing.
+ *       A direct call of the application gets a new client after one check of up to 2 s, unless every address speaks another
  *       protocol. Each new client asks the config providers again, and the checks follow their addresses
  *       ({@link ProvidedAddresses}).
  *   <li><b>Backed off.</b> Once every bootstrap server that is up rejects a password that has worked, the {@link LoginBackoff} of the
@@ -41,7 +42,8 @@
  *   <li><b>Pinned.</b> While a run holds a {@code ClusterPin}, {@link ClusterIdGuard} fails the library's requests to another cluster, and
  *       marks that client as down. A new client, and a write after a lost connection, first wait for the cluster's id. A
  *       producer closes itself at another cluster ({@link PinningSerializer}).
- *   <li><b>Closed for good.</b> The owner closes the proxy, and {@link AdminConnection} closes all its clients.
+ *   <li><b>Closed for good.</b> The owner closes the proxy, and {@link AdminConnection} closes all its clients. Calls then fail
+ *       without a retry or a diagnosis.
  * </ol>
  *
  * <p>A connection also has temporary clients: that of {@link ProbeClient} for one ZooKeeper probe, and one for each of the
@@ -88,10 +90,12 @@
  *   <li>An outage ends Kafka's client, and calls work again after it; losing only the bootstrap server does no harm; a wrong protocol or
  *       password fails without waiting for the timeout; calls work with any context class loader: {@code ConnectionRoutesIT}.
  *   <li>A run writes to no other cluster, and follows its own to a new address: {@code ClusterPinIT}.
+ *   <li>An outage costs hundreds of callers as many connections as one: {@code SharedBootstrapCheckTest}.
  *   <li>A client leaves a frozen bootstrap broker: {@code AdminClientsTest}.
  *   <li>The application keeps its MBeans: {@code SharedClientIdTest} (sweep). Its group and transactional id do not reach our clients, and
  *       its own {@code Admin} is never closed: {@code ConnectTest}.
- *   <li>The failure to create a client quotes no secret: {@code KafkaClientsTest}.
+ *   <li>The failure to create a client quotes no secret: {@code KafkaClientsTest}. An interrupt does not make a consumer's or
+ *       producer's {@code close} throw: {@code InterruptedCloseTest}.
  *   <li>A renewed store is loaded, but only once it is whole: {@code RenewedStoresTest}. Runs outlive a certificate and an outage of their
  *       token endpoint: {@code RenewedLoginsIT} (full).
  * </ul>

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Runs a blocking read on a daemon thread of its own, so that its round trips overlap with the caller's work. The constructor starts the
+ * Runs a blocking read on a virtual thread of its own, so that its round trips overlap with the caller's work. The constructor starts the
  * thread, and {@link #close} interrupts it. The health monitor, the export of a backup and scans of records use it.
  */
 public final class BackgroundRead<T> implements AutoCloseable {
@@ -22,9 +22,7 @@ public final class BackgroundRead<T> implements AutoCloseable {
     public BackgroundRead(String subject, Supplier<T> read) {
         this.subject = subject;
         this.task = new FutureTask<>(read::get);
-        Thread thread = new Thread(task, "quorate-read");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofVirtual().name("quorate-read").start(task);
     }
 
     public boolean isDone() {
