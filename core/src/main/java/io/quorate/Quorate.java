@@ -39,7 +39,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +64,9 @@ import org.jspecify.annotations.Nullable;
  * quorate-reassignment} and to {@code Upgrades.of(quorate, ...)} from {@code quorate-upgrade}. To monitor a cluster continuously,
  * start a {@link io.quorate.health.monitor.HealthMonitor}, which has its own client.
  *
- * <p>Thread-safe. An instance from {@code connect} owns its clients, so close it. With {@link #using}, the caller owns the {@code Admin}
- * and closes it.
+ * <p>Thread-safe, and meant to be shared. Hundreds of threads take turns at one client, and share equal reads that have not been sent yet.
+ * The wait for a turn does not count against the {@linkplain #callTimeout call timeout}. An instance from {@code connect} owns its clients, so close it. With
+ * {@link #using}, the caller owns the {@code Admin} and closes it.
  */
 public final class Quorate implements AutoCloseable {
     /** How long a backup may look up the timestamps of committed offsets by default. */
@@ -77,20 +77,20 @@ public final class Quorate implements AutoCloseable {
     private final @Nullable Map<String, ?> settings;
 
     private final Claims claims;
-    private final AtomicBoolean closed;
+    private final ClosedCheck closedCheck;
 
     /** With client settings, this instance owns its {@code Admin}. */
     Quorate(FeatureContext context, @Nullable Map<String, ?> settings) {
         this.context = context;
-        this.closed = new AtomicBoolean();
-        this.records = settings == null ? null : new Records(context, settings, closed::get);
+        this.closedCheck = new ClosedCheck();
+        this.records = settings == null ? null : new Records(context, settings, closedCheck::isClosed);
         this.claims = new Claims(context, settings);
         this.settings = settings == null ? null : new HashMap<>(settings);
     }
 
     private Quorate(Quorate original, Claims claims) {
         this.context = original.context;
-        this.closed = original.closed;
+        this.closedCheck = original.closedCheck;
         this.records = original.records;
         this.claims = claims;
         this.settings = original.settings;
@@ -219,7 +219,8 @@ public final class Quorate implements AutoCloseable {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterState observe() {
-        return claims.addTo(new ClusterObserver.Builder(context).build().observe());
+        return closedCheck.readWhileOpen(() -> closedCheck.requireReadWhileOpen(
+                claims.addTo(new ClusterObserver.Builder(context).build().observe())));
     }
 
     /**
@@ -247,13 +248,17 @@ public final class Quorate implements AutoCloseable {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterHealth health(HealthPolicy policy) {
+        return closedCheck.readWhileOpen(() -> checkHealth(policy));
+    }
+
+    private ClusterHealth checkHealth(HealthPolicy policy) {
         try {
             ClusterState state = observe();
             HealthCheck check = HealthCheck.with(policy);
             ClusterHealth health = check.extend(
                     check.check(state),
-                    transactions().observe(state),
-                    tieredStorage().observe(state));
+                    closedCheck.requireReadWhileOpen(transactions().observe(state)),
+                    closedCheck.requireReadWhileOpen(tieredStorage().observe(state)));
             return BrokerCertificates.of(context.admin(), context.callTimeout())
                     .map(certificates -> health.withCertificates(
                             certificates.read(state), context.time().now()))
@@ -306,17 +311,18 @@ public final class Quorate implements AutoCloseable {
      * @throws IllegalArgumentException if the time is negative
      */
     public ClusterBackup backup(Duration recordTimes) {
-        return new ClusterExport(context, Optional.ofNullable(records), recordTimes).observe();
+        return closedCheck.readWhileOpen(
+                () -> new ClusterExport(context, Optional.ofNullable(records), recordTimes).observe());
     }
 
     /** {@return the API for restoring a backup: {@code plan} shows the changes, and {@code apply} makes them} */
     public ClusterRestore restore() {
-        return new ClusterRestore(context, Optional.ofNullable(records));
+        return new ClusterRestore(openContext(), Optional.ofNullable(records));
     }
 
     /** {@return the API for validating, creating and reconciling the topics that you declare in {@code TopicPolicies}} */
     public TopicReconciler topics() {
-        TopicReconciler.Builder topics = new TopicReconciler.Builder(context).claims(claims);
+        TopicReconciler.Builder topics = new TopicReconciler.Builder(openContext()).claims(claims);
         return (settings == null ? topics : topics.diagnoseWith(settings)).build();
     }
 
@@ -326,17 +332,17 @@ public final class Quorate implements AutoCloseable {
      * knows which principal it must not lock out of the cluster.
      */
     public PolicyReconciler policy() {
-        return PolicyReconciler.of(topics(), new AccessReconciler(context));
+        return PolicyReconciler.of(topics(), new AccessReconciler(openContext()));
     }
 
     /** {@return the API for individual changes to ACLs and SCRAM passwords} */
     public AccessOperations access() {
-        return new AccessOperations(context);
+        return new AccessOperations(openContext());
     }
 
     /** {@return the API for reading and changing the configs of brokers, topics, groups and loggers} */
     public Configs configs() {
-        return new Configs(context);
+        return new Configs(openContext());
     }
 
     /**
@@ -344,7 +350,7 @@ public final class Quorate implements AutoCloseable {
      * offsets, and finds the groups that consume a topic.
      */
     public TopicOperations topicOperations() {
-        return new TopicOperations(context, topics());
+        return new TopicOperations(openContext(), topics());
     }
 
     /**
@@ -352,6 +358,7 @@ public final class Quorate implements AutoCloseable {
      * {@code Quorate} was not created by {@code connect}.
      */
     public Records records() {
+        closedCheck.requireOpen();
         if (records == null) {
             throw new IllegalStateException(
                     "records() needs client settings to create a consumer or producer, and an Admin does not expose"
@@ -362,42 +369,42 @@ public final class Quorate implements AutoCloseable {
 
     /** {@return the API for purging a topic, or deleting the oldest records of partitions} */
     public RecordDeletion recordDeletion() {
-        return new RecordDeletion(context, Optional.ofNullable(records));
+        return new RecordDeletion(openContext(), Optional.ofNullable(records));
     }
 
     /** {@return the API for deleting topics} */
     public TopicDeletion topicDeletion() {
-        return new TopicDeletion(context);
+        return new TopicDeletion(openContext());
     }
 
     /** {@return the API for reading consumer groups: members, offsets and lag} */
     public ConsumerGroups groups() {
-        return new ConsumerGroups.Builder(context).build();
+        return new ConsumerGroups.Builder(openContext()).build();
     }
 
     /** {@return the API for resetting offsets, deleting groups and removing members} */
     public GroupChanges groupChanges() {
-        return new GroupChanges(context, Optional.ofNullable(records));
+        return new GroupChanges(openContext(), Optional.ofNullable(records));
     }
 
     /** {@return the API for finding long-running transactions and the groups that they block} */
     public OpenTransactions transactions() {
-        return new OpenTransactions.Builder(context).build();
+        return new OpenTransactions.Builder(openContext()).build();
     }
 
     /** {@return the API for aborting open transactions} */
     public TransactionChanges transactionChanges() {
-        return new TransactionChanges(context);
+        return new TransactionChanges(openContext());
     }
 
     /** {@return the API for preferred and unclean leader elections} */
     public Elections elections() {
-        return new Elections(context);
+        return new Elections(openContext());
     }
 
     /** {@return the API for checking whether uploads to remote storage are lagging and therefore block retention} */
     public TieredStorage tieredStorage() {
-        return new TieredStorage(context);
+        return new TieredStorage(openContext());
     }
 
     /**
@@ -455,13 +462,25 @@ public final class Quorate implements AutoCloseable {
     /**
      * Closes the clients that {@code connect} created. If a {@link Records} method is still reading, the read ends. Does nothing if this
      * instance was created by {@link #using}.
+     *
+     * <p>From then on, the methods that read the cluster or return a feature throw an {@code IllegalStateException}, except those for claims.
+     * So do {@link #observe}, {@link #health}, {@link #topology} and {@link #backup} if they are under way. They also throw it if they find
+     * that you have closed the {@code Admin} that you passed to {@link #using}. Claims, runs and the features that you already hold report
+     * "This Quorate has been closed." as they report any failure, so that a result keeps what was done until then. A write that has been sent
+     * gets up to the call timeout for its response. A {@code HealthMonitor} has its own client, and goes on.
      */
     @Override
     public void close() {
         if (records != null) {
-            closed.set(true);
+            closedCheck.markClosed();
             claims.close();
             context.admin().close(context.callTimeout());
         }
+    }
+
+    /** The context for a new feature. Throws once this instance has been closed. */
+    private FeatureContext openContext() {
+        closedCheck.requireOpen();
+        return context;
     }
 }

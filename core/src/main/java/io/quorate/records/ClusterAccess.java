@@ -39,7 +39,7 @@ record ClusterAccess(AdminCalls calls, ClientSettings settings, BooleanSupplier 
 
     void requireOpen() {
         if (closed.getAsBoolean()) {
-            throw new IllegalStateException("Cannot read or write records: this Quorate has been closed.");
+            throw new IllegalStateException(AdminErrors.QUORATE_IS_CLOSED);
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.internal.claim;
 
 import io.quorate.cluster.Claim;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.client.Consumers;
 import io.quorate.internal.connection.ClientSettings;
 import io.quorate.internal.connection.KafkaClients;
@@ -390,7 +391,7 @@ public final class ClaimLog implements AutoCloseable {
     /** Returns the consumer, and creates one if there is none. */
     private Consumer<String, String> getOrCreateConsumer() {
         if (closed) {
-            throw new KafkaException("the connection is closed");
+            throw AdminErrors.errorForClosedConnection();
         }
         Consumer<String, String> reader = consumer;
         if (reader == null) {
@@ -417,12 +418,8 @@ public final class ClaimLog implements AutoCloseable {
     private void closeConsumer() {
         Consumer<String, String> reader = consumer;
         consumer = null;
-        try {
-            if (reader != null) {
-                Consumers.close(reader, Duration.ZERO);
-            }
-        } catch (InterruptException _) {
-            Thread.currentThread().interrupt(); // it has closed its connections all the same
+        if (reader != null) {
+            Consumers.close(reader, Duration.ZERO);
         }
     }
 
