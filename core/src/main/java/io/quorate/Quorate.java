@@ -65,8 +65,8 @@ import org.jspecify.annotations.Nullable;
  * start a {@link io.quorate.health.monitor.HealthMonitor}, which has its own client.
  *
  * <p>Thread-safe, and meant to be shared. Hundreds of threads take turns at one client, and share equal reads that have not been sent yet.
- * The wait for a turn does not count against the {@linkplain #callTimeout call timeout}. An instance from {@code connect} owns its clients, so close it. With
- * {@link #using}, the caller owns the {@code Admin} and closes it.
+ * The wait for a turn does not count against the {@linkplain #callTimeout call timeout}. An instance from {@code connect} owns its clients,
+ * so close it. With {@link #using}, the caller owns the {@code Admin} and closes it.
  */
 public final class Quorate implements AutoCloseable {
     /** How long a backup may look up the timestamps of committed offsets by default. */
@@ -463,11 +463,11 @@ public final class Quorate implements AutoCloseable {
      * Closes the clients that {@code connect} created. If a {@link Records} method is still reading, the read ends. Does nothing if this
      * instance was created by {@link #using}.
      *
-     * <p>From then on, the methods that read the cluster or return a feature throw an {@code IllegalStateException}, except those for claims.
-     * So do {@link #observe}, {@link #health}, {@link #topology} and {@link #backup} if they are under way. They also throw it if they find
-     * that you have closed the {@code Admin} that you passed to {@link #using}. Claims, runs and the features that you already hold report
-     * "This Quorate has been closed." as they report any failure, so that a result keeps what was done until then. A write that has been sent
-     * gets up to the call timeout for its response. A {@code HealthMonitor} has its own client, and goes on.
+     * <p>From then on, the methods that read the cluster or return a feature throw an {@code IllegalStateException}, except those for
+     * claims. So do {@link #observe}, {@link #health}, {@link #topology} and {@link #backup} if they are under way. They also throw it if
+     * they find that you have closed the {@code Admin} that you passed to {@link #using}. Claims, runs and the features that you already
+     * hold report "This Quorate has been closed." as they report any failure, so that a result keeps what was done until then. A write that
+     * has been sent gets up to the call timeout for its response. A {@code HealthMonitor} has its own client, and goes on.
      */
     @Override
     public void close() {

@@ -40,7 +40,8 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Lets hundreds of virtual threads call one {@code Quorate} at once, beside the same jobs on one plain {@code Admin} with Kafka's default
- * timeouts. The broker is 20 ms away, or 6 ms for the mixed load. It uses only the public API, so it also runs against the classes of another commit.
+ * timeouts. The broker is 20 ms away, or 6 ms for the mixed load. It uses only the public API, so it also runs against the classes of
+ * another commit.
  *
  * <p>A caller has failed if it throws, gets a gap, or has not ended after 40 s. In the outage, three addresses accept and drop each
  * connection, and every caller is expected to fail.

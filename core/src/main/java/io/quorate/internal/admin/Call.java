@@ -192,8 +192,8 @@ public final class Call<K, V> {
     }
 
     /**
-     * Marks a read that callers may share while it waits in the {@link CallQueue}. One of them then sends it for the keys of all, and all get
-     * the same objects, so nobody may change a value. Never mark a write.
+     * Marks a read that callers may share while it waits in the {@link CallQueue}. One of them then sends it for the keys of all, and all
+     * get the same objects, so nobody may change a value. Never mark a write.
      *
      * @param arguments everything beside the name and the keys that decides the request or its values, such as options and converters.
      *     Reads are shared if these are equal, so a lambda that captures anything keeps its read to itself

@@ -37,8 +37,8 @@ import org.apache.kafka.common.KafkaFuture;
  *       arrival, and their timeouts begin when they are sent. A few callers never wait.
  *   <li><b>Sharing.</b> A read joins a waiting one of the same {@linkplain Call#sharedAs kind}, and never one that has been sent. Every
  *       answer is therefore requested after its caller has asked, so a write may be decided from it.
- *   <li><b>Stalls.</b> If none of the eight ends for a second, they may be waiting for a dead or frozen broker. They then lose their places,
- *       and everything that waits is sent, as it would be by a plain {@code Admin}.
+ *   <li><b>Stalls.</b> If none of the eight ends for a second, they may be waiting for a dead or frozen broker. They then lose their
+ *       places, and everything that waits is sent, as it would be by a plain {@code Admin}.
  * </ul>
  */
 public final class CallQueue {
@@ -53,7 +53,9 @@ public final class CallQueue {
     /** The default {@code default.api.timeout.ms}, after which a plain {@code Admin} would have given up. */
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
-    /** An application's own {@code Admin} has no place for its queue. It may be a proxy that passes on {@code equals}, so this is no map. */
+    /**
+     * An application's own {@code Admin} has no place for its queue. It may be a proxy that passes on {@code equals}, so this is no map.
+     */
     private static final List<ApplicationQueue> OF_APPLICATIONS = new ArrayList<>();
 
     private final Duration stallLimit;

@@ -12,7 +12,8 @@ import java.util.function.Supplier;
  * answer. {@code Admin} assigns those to an idle broker, so the second request avoids the broker that holds the first.
  *
  * <p>The losing request is left to finish. If it timed out, the client would close its connection, and the next request for the slow broker
- * would have to wait for a new one. A {@linkplain CallQueue#isBusy busy} client gets no second request, which would only lengthen its queue.
+ * would have to wait for a new one. A {@linkplain CallQueue#isBusy busy} client gets no second request, which would only lengthen its
+ * queue.
  */
 final class HedgedRead {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);

@@ -49,7 +49,9 @@ public final class Replies<K, V> {
     private final Optional<LibraryConnection> connection;
 
     private final CallQueue queue;
-    /** The end of the call timeout, counted from the creation of this object without the waits in the queue. A retry may extend beyond it. */
+    /**
+     * The end of the call timeout, counted from the creation of this object without the waits in the queue. A retry may extend beyond it.
+     */
     private final Deadline callDeadline;
     /**
      * Whether the connection was down at the start. The call is then sent only when it is awaited, so that several calls spend their

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a read that opens connections of its own to single brokers, one round at a time, so that these connections and their threads do not
- * grow with the callers. As in a {@link CallQueue}, a caller joins only a round that has not begun, so no answer is older than its question.
- * {@link TopicDefaultsReader} and {@code BrokerCertificates} each have one for a connection. Thread-safe.
+ * grow with the callers. As in a {@link CallQueue}, a caller joins only a round that has not begun, so no answer is older than its
+ * question. {@link TopicDefaultsReader} and {@code BrokerCertificates} each have one for a connection. Thread-safe.
  */
 public final class SharedRounds<K, V> {
     /** The round that has not begun. Guarded by this object, as is the state of a round. */

@@ -25,8 +25,8 @@
  *       once the connection is closed.
  *   <li>The call's precheck fails the keys that must not be sent, such as partitions without a leader. The others are sent in batches (by
  *       default 200 keys), all at once, or one after another for a sequential call.
- *       If many callers use the client, they first wait for a turn in its {@link CallQueue}, where a read may join an equal one that has not
- *       been sent. That wait counts against the overall deadline, but not against the call timeout.
+ *       If many callers use the client, they first wait for a turn in its {@link CallQueue}, where a read may join an equal one that has
+ *       not been sent. That wait counts against the overall deadline, but not against the call timeout.
  *   <li>(c) For keys that need ZooKeeper, {@link ZooKeeperGuard} waits up to a tenth of the timeout to learn from
  *       {@code MetadataStoreDetector} whether the cluster may use it. If so, such batches go one at a time, each attempt for at most one
  *       {@code request.timeout.ms}. After an attempt without a response, they are held back until {@link ZooKeeperProbe} allows them again,

@@ -180,9 +180,10 @@ public final class KafkaClients {
     }
 
     /**
-     * Closes a consumer or producer completely, whenever the thread is interrupted, and leaves the interrupt flag set. Kafka's {@code close}
-     * would throw, which costs the caller the result of its finished work. So the flag is cleared for the call, and the call is repeated if
-     * an interrupt ends it. A consumer is closed by then. A producer waits again for its thread, which runs the callbacks of unsent records.
+     * Closes a consumer or producer completely, whenever the thread is interrupted, and leaves the interrupt flag set. Kafka's
+     * {@code close} would throw, which costs the caller the result of its finished work. So the flag is cleared for the call, and the call
+     * is repeated if an interrupt ends it. A consumer is closed by then. A producer waits again for its thread, which runs the callbacks of
+     * unsent records.
      */
     private static void closeDespiteInterrupt(AppInfoGuard guard, Closing closing) {
         guard.closeGuarded(() -> {

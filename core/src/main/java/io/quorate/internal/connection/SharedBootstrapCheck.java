@@ -14,8 +14,8 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets all calls that wait for one {@link AdminConnection} share one {@link BootstrapCheck}, so that an outage costs as many connections and
- * threads with hundreds of callers as with one. A check runs on a thread of its own, so no caller's interrupt spoils it. Thread-safe.
+ * Lets all calls that wait for one {@link AdminConnection} share one {@link BootstrapCheck}, so that an outage costs as many connections
+ * and threads with hundreds of callers as with one. A check runs on a thread of its own, so no caller's interrupt spoils it. Thread-safe.
  */
 final class SharedBootstrapCheck {
     private final Function<Duration, BootstrapCheck> check;
