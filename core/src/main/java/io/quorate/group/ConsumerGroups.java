@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.group.internal.ReaderSearch;
 import io.quorate.group.internal.UncommittedLog;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A failed request is reported as a {@link io.quorate.cluster.Gap} (a description of missing data), never as an empty group or a lag
  *       of 0. If a group reads a topic but has no committed offset for one of its partitions, the lag of that partition is
  *       {@link PartitionLag.NoCommit}, because the group's starting offset is unknown.
+ *   <li>A group that is deleted during a read is left out, or reported as it was. It leaves no gap.
  *   <li>Kafka omits the groups that the principal is not authorized to describe. It also omits committed offsets in topics that the
  *       principal is not authorized to describe. If Kafka may have omitted anything, the result has a {@code DENIED} gap. There are two
  *       exceptions, if a DENY ACL overrides an ALLOW ACL on the wildcard resource ({@code *}). Committed offsets in a denied topic are
@@ -69,6 +71,8 @@ public final class ConsumerGroups {
     private final @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
     private final boolean everyType;
     private final UnaryOperator<GroupObservation> selection;
+    private final TopicScope scope;
+    private final @Nullable ReaderSearch readerSearch;
     private final @Nullable Duration observeTimeout;
 
     private ConsumerGroups(Builder builder) {
@@ -78,6 +82,8 @@ public final class ConsumerGroups {
         this.uncommittedLogListener = builder.uncommittedLogListener;
         this.everyType = builder.everyType;
         this.selection = builder.selection;
+        this.scope = builder.scope;
+        this.readerSearch = builder.readerSearch;
         this.observeTimeout = builder.observeTimeout;
     }
 
@@ -87,6 +93,8 @@ public final class ConsumerGroups {
         this.readCommitted = other.readCommitted;
         this.uncommittedLogListener = other.uncommittedLogListener;
         this.selection = other.selection;
+        this.scope = other.scope;
+        this.readerSearch = other.readerSearch;
         this.observeTimeout = other.observeTimeout;
         this.everyType = true;
     }
@@ -137,6 +145,10 @@ public final class ConsumerGroups {
      * Reads one group of any type, regardless of {@link Builder#groups}. This method looks up the group by its id. It requests the list of
      * all groups only if that lookup finds nothing.
      *
+     * <p>For a share group, this method describes all topics only if a broker is fenced, or a replica of the group's topics or of the
+     * coordinators' topics is out of sync. Otherwise it can miss an unassigned topic in which all of the group's partitions are offline,
+     * for example on a failed log dir that holds none of those replicas. {@link #observe()} always searches all topics.
+     *
      * @param groupId the group id
      * @return the group. If the group does not exist, the result has no value, and its gap is of kind {@code VANISHED} (not found)
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -172,16 +184,19 @@ public final class ConsumerGroups {
     }
 
     private SingleGroupReader singleGroupReader() {
-        return new SingleGroupReader(calls, new GroupReader(calls, readCommitted, selection, uncommittedLogListener));
+        return new SingleGroupReader(
+                calls, ofGroup -> new GroupReader(calls, readCommitted, selection, ofGroup, uncommittedLogListener));
     }
 
     private Observed<Map<String, ConsumerGroup>> observe(Collection<Topic> topics) {
         AdminCalls limited = observeTimeout == null ? calls : calls.within(observeTimeout);
-        LeaderCalls leaders = limited.leaders(topics);
-        GroupReader groupReader = new GroupReader(limited, readCommitted, selection, uncommittedLogListener);
+        LeaderCalls leaders = readerSearch == null ? limited.leaders(topics) : readerSearch.leaders();
+        var descriptions =
+                new DescribedGroups(limited, Map.of(), readerSearch == null ? null : readerSearch.traitsListener());
+        GroupReader groupReader = new GroupReader(limited, readCommitted, selection, scope, uncommittedLogListener);
         Observed<Map<String, ListedGroup>> listed =
                 GroupReader.listConsumingGroups(limited, groups, everyType, leaders);
-        return Observations.flatMap(listed, found -> groupReader.read(found, listed.gaps(), leaders));
+        return Observations.flatMap(listed, found -> groupReader.read(found, listed.gaps(), descriptions, leaders));
     }
 
     /**
@@ -208,7 +223,9 @@ public final class ConsumerGroups {
      */
     public Observed<Map<String, Observed<GroupDescription>>> observeMembers() {
         return Observations.map(
-                list(), found -> Collections.unmodifiableMap(new DescribedGroups(calls).read(found.values())));
+                list(),
+                found -> Collections.unmodifiableMap(
+                        new GroupListings(calls).describeExisting(found.values(), new DescribedGroups(calls))));
     }
 
     /** Builds a {@link ConsumerGroups}. Not thread-safe. */
@@ -222,6 +239,8 @@ public final class ConsumerGroups {
         private final @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
         private boolean everyType;
         private UnaryOperator<GroupObservation> selection = group -> group;
+        private TopicScope scope = TopicScope.CLUSTER;
+        private @Nullable ReaderSearch readerSearch;
 
         /**
          * For Quorate's own use. Call {@code ConsumerGroups.builder(admin)} instead.
@@ -230,6 +249,19 @@ public final class ConsumerGroups {
          */
         public Builder(FeatureContext context) {
             this(context, null);
+        }
+
+        /**
+         * For Quorate's own use. Call {@code ConsumerGroups.builder(admin)} instead.
+         *
+         * @param search the topics whose readers a plan needs, and the reads that it shares
+         * @param context the settings of the {@code Quorate}
+         */
+        public Builder(ReaderSearch search, FeatureContext context) {
+            this(context);
+            this.readerSearch = search;
+            this.scope = new TopicScope(TopicScope.Extent.NAMED, search.topics());
+            this.selection = group -> group.withoutLagUnlessReaderOf(search.topics());
         }
 
         /**
@@ -316,6 +348,7 @@ public final class ConsumerGroups {
         public Builder lagOfReaders(Set<String> topics) {
             Set<String> names = Set.copyOf(topics);
             this.selection = group -> group.withoutLagUnlessReaderOf(names);
+            this.scope = new TopicScope(TopicScope.Extent.READ_BY_GROUPS, names);
             return this;
         }
 

@@ -14,11 +14,17 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.GroupType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes groups with their members, for the readers of lag and of resets. Each group type needs its own Admin call, and every call
@@ -27,16 +33,41 @@ import org.apache.kafka.common.GroupType;
 final class DescribedGroups {
 
     private final AdminCalls calls;
+    private final Map<String, GroupDescription> known;
+    private final @Nullable BiConsumer<String, GroupCalls.Traits> traitsListener;
 
     DescribedGroups(AdminCalls calls) {
-        this.calls = calls;
+        this(calls, Map.of(), null);
     }
+
+    /**
+     * @param known the descriptions that the operation has just read, which are not requested again
+     * @param traitsListener see {@link GroupCalls#reportingTraitsTo}
+     */
+    DescribedGroups(
+            AdminCalls calls,
+            Map<String, GroupDescription> known,
+            @Nullable BiConsumer<String, GroupCalls.Traits> traitsListener) {
+        this.calls = calls;
+        this.known = known;
+        this.traitsListener = traitsListener;
+    }
+
+    /** A group that was found by its id. */
+    record Identified(ListedGroup listed, GroupDescription description) {}
 
     private enum Call {
         CONSUMER,
         CLASSIC,
         SHARE,
         STREAMS
+    }
+
+    /** The topics that are assigned to members in the descriptions that are already known. */
+    Set<String> knownAssignedTopics() {
+        return known.values().stream()
+                .flatMap(group -> GroupObservation.assignedTopics(group).stream())
+                .collect(Collectors.toSet());
     }
 
     /** Describes all groups in parallel and waits for the results. A group that cannot be described maps to a gap. */
@@ -48,57 +79,77 @@ final class DescribedGroups {
 
     /** Sends the requests without waiting. The supplier of each group blocks until its response has arrived. */
     Map<String, Supplier<Observed<GroupDescription>>> ask(Collection<ListedGroup> groups) {
-        Map<Call, List<String>> byCall = new EnumMap<>(Call.class);
-        groups.forEach(group ->
-                byCall.computeIfAbsent(callFor(group), _ -> new ArrayList<>()).add(group.groupId()));
         Map<String, Supplier<Observed<GroupDescription>>> asked = new TreeMap<>();
-        GroupCalls groupCalls = calls.groups()
-                .batchedIfSupported(groups.stream().map(ListedGroup::type).toList());
+        Map<Call, List<String>> byCall = new EnumMap<>(Call.class);
+        List<GroupType> types = new ArrayList<>();
+        for (ListedGroup group : groups) {
+            GroupDescription description = known.get(group.groupId());
+            if (description == null) {
+                byCall.computeIfAbsent(callFor(group), _ -> new ArrayList<>()).add(group.groupId());
+                types.add(group.type());
+            } else {
+                asked.put(group.groupId(), () -> Observed.present(description));
+            }
+        }
+        GroupCalls batched = calls.groups().batchedIfSupported(types);
+        // Brokers that list the types can also report the traits.
+        GroupCalls groupCalls = traitsListener == null || types.contains(GroupType.UNKNOWN)
+                ? batched
+                : batched.reportingTraitsTo(traitsListener);
         byCall.forEach((call, ids) -> ask(groupCalls, call, ids, asked));
         return asked;
     }
 
     /**
-     * Builds the listing entries of these groups by describing them, which avoids listing all groups. Leaves out a group after any error,
-     * and a classic group of another protocol, such as Connect's.
+     * Finds these groups by describing them, which avoids listing all groups. Leaves out a group after any error, and a classic group of
+     * another protocol, such as Connect's.
      */
-    Map<String, ListedGroup> identify(Collection<String> ids) {
-        Map<String, ListedGroup> groups = new TreeMap<>();
+    Map<String, Identified> identify(Collection<String> ids) {
+        Map<String, Identified> groups = new TreeMap<>();
+        Set<String> notFound = new TreeSet<>();
         calls.groups()
                 .describeConsumerGroups(
-                        ids,
-                        group -> new ListedGroup(
-                                group.groupId(),
-                                group.type(),
-                                group.isSimpleConsumerGroup() ? "" : "consumer",
-                                phase(group)))
+                        ids, group -> identified(description(group), group.isSimpleConsumerGroup() ? "" : "consumer"))
                 .forEach((id, reply) -> {
-                    Observed<ListedGroup> consumer = reply.observed(subject(id));
-                    // Brokers before 4.0 describe a missing group as dead. Later ones report "not found", also for a
-                    // group of another type, so the other types are tried next.
-                    Optional<ListedGroup> found =
-                            consumer.gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.VANISHED)
-                                    ? identify(id, "share").or(() -> identify(id, "streams"))
-                                    : consumer.value();
-                    found.filter(group -> group.phase() != GroupPhase.DEAD).ifPresent(group -> groups.put(id, group));
+                    Observed<Identified> consumer = reply.observed(subject(id));
+                    consumer.value().ifPresent(group -> groups.put(id, group));
+                    if (isNotFound(consumer)) {
+                        notFound.add(id);
+                    }
                 });
+        // Brokers before 4.0 describe a missing group as dead. Later ones report "not found", also for a group of
+        // another type.
+        for (String type : notFound.isEmpty() ? List.<String>of() : readEnabledNewerTypes()) {
+            List<ListedGroup> guesses = notFound.stream()
+                    .filter(id -> !groups.containsKey(id))
+                    .map(id -> new ListedGroup(id, GroupType.parse(type), type, GroupPhase.UNKNOWN))
+                    .toList();
+            read(guesses)
+                    .forEach((id, answer) ->
+                            answer.value().ifPresent(group -> groups.put(id, identified(group, type))));
+        }
+        groups.values().removeIf(group -> group.listed().phase() == GroupPhase.DEAD);
         return groups;
     }
 
-    /**
-     * Tries to describe the group as a share or streams group. Checks the cluster's features first, because the client logs an error if it
-     * asks for a type that the cluster has not enabled.
-     */
-    private Optional<ListedGroup> identify(String id, String type) {
-        return calls.cluster()
+    private static Identified identified(GroupDescription group, String protocol) {
+        return new Identified(new ListedGroup(group.groupId(), group.type(), protocol, group.phase()), group);
+    }
+
+    /** The client logs an error if it asks for a type that the cluster has not enabled. */
+    private List<String> readEnabledNewerTypes() {
+        Set<String> features = calls.cluster()
                 .describeFeatures()
+                .map(found -> found.finalizedFeatures().keySet())
                 .observed("features")
-                .value()
-                .filter(features -> features.finalizedFeatures().containsKey(type + ".version"))
-                .map(_ -> new ListedGroup(id, GroupType.parse(type), type, GroupPhase.UNKNOWN))
-                .map(guess -> read(List.of(guess)).get(id))
-                .flatMap(Observed::value)
-                .map(group -> new ListedGroup(id, group.type(), type, group.phase()));
+                .orElse(Set.of());
+        return Stream.of("share", "streams")
+                .filter(type -> features.contains(type + ".version"))
+                .toList();
+    }
+
+    static boolean isNotFound(Observed<?> answer) {
+        return answer.value().isEmpty() && answer.gaps().getFirst().category() == Gap.Category.VANISHED;
     }
 
     private static Call callFor(ListedGroup group) {
@@ -119,7 +170,7 @@ final class DescribedGroups {
             return;
         }
         Replies<String, GroupDescription> answers = switch (call) {
-            case CONSUMER -> describeConsumerGroups(calls, ids);
+            case CONSUMER -> calls.describeConsumerGroups(ids, DescribedGroups::description);
             case CLASSIC -> GroupsOfEveryType.describeClassicGroups(calls, ids);
             case SHARE -> GroupsOfEveryType.describeShareGroups(calls, ids);
             case STREAMS -> StreamsGroups.describe(calls, ids);
@@ -131,15 +182,13 @@ final class DescribedGroups {
         return new Subject.Group(groupId);
     }
 
-    private static Replies<String, GroupDescription> describeConsumerGroups(GroupCalls calls, List<String> ids) {
-        return calls.describeConsumerGroups(
-                ids,
-                group -> new GroupDescription(
-                        group.groupId(),
-                        group.type(),
-                        phase(group),
-                        group.coordinator().id(),
-                        group.members().stream().map(DescribedGroups::member).toList()));
+    private static GroupDescription description(ConsumerGroupDescription group) {
+        return new GroupDescription(
+                group.groupId(),
+                group.type(),
+                phase(group),
+                group.coordinator().id(),
+                group.members().stream().map(DescribedGroups::member).toList());
     }
 
     @SuppressWarnings("removal") // the only one before 4.0

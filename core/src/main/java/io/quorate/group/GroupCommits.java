@@ -72,11 +72,17 @@ final class GroupCommits {
         return asked;
     }
 
-    /** Waits for the offsets of all groups, and adds to each share group what an outage may hide. */
-    Map<String, Observed<Map<TopicPartition, Commit>>> read(Map<String, ListedGroup> groups, LeaderCalls leaders) {
+    /** Waits for the offsets of all groups within the scope, and adds to each share group what an outage may hide. */
+    Map<String, Observed<Map<TopicPartition, Commit>>> read(
+            Map<String, ListedGroup> groups, LeaderCalls leaders, TopicScope scope) {
         Map<String, Observed<Map<TopicPartition, Commit>>> commits = new HashMap<>();
-        ask(groups).forEach((id, reply) -> commits.put(id, reply.get()));
-        new ShareGroupOutages(calls, leaders).addHiddenOffsets(groups, commits);
+        ask(groups)
+                .forEach((id, reply) -> commits.put(id, reply.get().map(found -> {
+                    Map<TopicPartition, Commit> inScope = new HashMap<>(found);
+                    inScope.keySet().removeIf(partition -> !scope.includes(partition));
+                    return inScope;
+                })));
+        new ShareGroupOutages(calls, leaders, scope).addHiddenOffsets(groups, commits);
         return commits;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
@@ -11,6 +13,7 @@ import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.gap.Observations;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ConsumerGroupListing;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaException;
@@ -48,7 +52,7 @@ final class GroupListings {
             return listed;
         }
         // No broker lists the groups of an offline partition, and none reports an error.
-        List<Integer> offline = leaders.offlinePartitions("__consumer_offsets");
+        List<Integer> offline = leaders.offlinePartitions(GroupCalls.OFFSETS_TOPIC);
         if (!offline.isEmpty()) {
             listed = Observations.withGap(
                     listed,
@@ -61,26 +65,81 @@ final class GroupListings {
         }
         return Observations.listingWithGaps(
                 listed,
-                new ListingVisibility(calls).findHiddenGroupsGap().stream().toList());
+                new ListingVisibility(calls, leaders)
+                        .findHiddenGroupsGap().stream().toList());
     }
 
-    /** Asks the group's coordinator to describe it. Only if that fails are all groups listed, which different ACLs may allow. */
-    Observed<Map<String, ListedGroup>> find(String groupId) {
-        return find(Set.of(groupId));
-    }
+    /**
+     * The groups that were looked up by id.
+     *
+     * @param descriptions describes them, without another request for those that their coordinator has just described
+     */
+    record Found(Observed<Map<String, ListedGroup>> listed, DescribedGroups descriptions) {}
 
-    Observed<Map<String, ListedGroup>> find(Set<String> ids) {
-        // Describing gets only part of the timeout and no retries, because the listing can make up for a failure.
+    /** Asks the coordinators to describe the groups. Only if that fails are all groups listed, which different ACLs may allow. */
+    Found find(Set<String> ids) {
         AdminCalls brief = calls.briefly();
-        Map<String, ListedGroup> found = new DescribedGroups(brief)
-                .identify(
-                        ids.stream().filter(brief.groups().mayHaveCoordinator()).toList());
+        return find(ids, brief, brief.leaders(List.of()));
+    }
+
+    /** Like the method above, for calls that share one description of {@code __consumer_offsets} in {@code leaders}. */
+    Found find(Set<String> ids, LeaderCalls leaders) {
+        return find(ids, calls.briefly(), leaders);
+    }
+
+    /** Describing gets only part of the timeout and no retries, because the listing can make up for a failure. */
+    private Found find(Set<String> ids, AdminCalls brief, LeaderCalls leaders) {
+        Map<String, ListedGroup> found = new TreeMap<>();
+        Map<String, GroupDescription> described = new TreeMap<>();
+        new DescribedGroups(brief)
+                .identify(ids.stream()
+                        .filter(GroupCalls.mayHaveCoordinator(leaders))
+                        .toList())
+                .forEach((id, group) -> {
+                    found.put(id, group.listed());
+                    described.put(id, group.description());
+                });
+        DescribedGroups descriptions = new DescribedGroups(calls, described, null);
         if (found.size() == ids.size()) {
-            return Observed.present(found);
+            return new Found(Observed.present(found), descriptions);
         }
         Observed<Map<String, ListedGroup>> listed = read(ids::contains);
         listed.orElse(Map.of()).forEach(found::putIfAbsent);
-        return found.isEmpty() ? listed : Observed.of(found, listed.gaps());
+        return new Found(found.isEmpty() ? listed : Observed.of(found, listed.gaps()), descriptions);
+    }
+
+    /**
+     * Returns the ids of those listed groups that were deleted before their coordinator answered "not found". It gives the same answer for a
+     * group that has changed its type and still has offsets, so the groups are listed again. Sends nothing for no groups.
+     */
+    Set<String> findDeleted(Collection<ListedGroup> notFound) {
+        if (notFound.isEmpty()) {
+            return Set.of();
+        }
+        Observed<Map<String, ListedGroup>> later = read(_ -> true);
+        if (later.value().isEmpty() || !later.gaps().stream().allMatch(Gap::needsNewerClient)) {
+            return Set.of();
+        }
+        // A group that is listed with its former type has been created again, too late for this reading.
+        return notFound.stream()
+                .filter(group -> later.orElse(Map.of())
+                                .getOrDefault(group.groupId(), group)
+                                .type()
+                        == group.type())
+                .map(ListedGroup::groupId)
+                .collect(Collectors.toSet());
+    }
+
+    /** Describes the groups, and leaves out those that have been deleted since they were listed. */
+    Map<String, Observed<GroupDescription>> describeExisting(
+            Collection<ListedGroup> listed, DescribedGroups descriptions) {
+        Map<String, Observed<GroupDescription>> described = descriptions.read(listed);
+        described
+                .keySet()
+                .removeAll(findDeleted(listed.stream()
+                        .filter(group -> DescribedGroups.isNotFound(requireNonNull(described.get(group.groupId()))))
+                        .toList()));
+        return described;
     }
 
     Observed<Map<String, ListedGroup>> read(Predicate<String> wanted) {

@@ -16,6 +16,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,22 @@ record GroupObservation(
         return mayRead ? this : of(listed, description, Observed.unavailable(NO_READER));
     }
 
+    /** Drops the assigned partitions that are outside the scope. The commits have been read within it. */
+    GroupObservation within(TopicScope scope) {
+        return partitions.stream().allMatch(scope::includes)
+                ? this
+                : new GroupObservation(
+                        listed,
+                        description,
+                        commits,
+                        partitions.stream().filter(scope::includes).collect(Collectors.toSet()));
+    }
+
+    /** Whether the coordinator has answered that it has no such group of the listed type. */
+    boolean wasNotFound() {
+        return DescribedGroups.isNotFound(description) || DescribedGroups.isNotFound(commits);
+    }
+
     /** The same partitions with commits that were read later. */
     GroupObservation withCommits(Observed<Map<TopicPartition, GroupCommits.Commit>> later) {
         return new GroupObservation(listed, description, later, partitions);
@@ -114,7 +131,7 @@ record GroupObservation(
         return logs;
     }
 
-    private static Set<String> assignedTopics(GroupDescription description) {
+    static Set<String> assignedTopics(GroupDescription description) {
         Set<String> topics = new HashSet<>();
         description
                 .members()

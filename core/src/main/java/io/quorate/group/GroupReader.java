@@ -45,15 +45,18 @@ final class GroupReader {
     private final Predicate<String> readCommitted;
 
     private final UnaryOperator<GroupObservation> selection;
+    private final TopicScope scope;
     private final @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
 
     GroupReader(
             AdminCalls calls,
             Predicate<String> readCommitted,
             UnaryOperator<GroupObservation> selection,
+            TopicScope scope,
             @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener) {
         this.uncommittedLogListener = uncommittedLogListener;
         this.selection = selection;
+        this.scope = scope;
         this.calls = calls;
         this.readCommitted = readCommitted;
     }
@@ -84,9 +87,14 @@ final class GroupReader {
         });
     }
 
+    /** Leaves out the groups that have been deleted since they were listed. */
     Observed<Map<String, ConsumerGroup>> read(
-            Map<String, ListedGroup> listed, List<Gap> listingGaps, LeaderCalls leaders) {
-        List<GroupObservation> observed = readDescriptionsAndCommits(listed, leaders);
+            Map<String, ListedGroup> listed, List<Gap> listingGaps, DescribedGroups descriptions, LeaderCalls leaders) {
+        boolean checksForHiddenTopics = scope.extent() != TopicScope.Extent.NAMED && !listed.isEmpty();
+        if (checksForHiddenTopics) {
+            leaders.describeWithNextTopics(Set.of(ListingVisibility.UNUSED_NAME));
+        }
+        List<GroupObservation> observed = readDescriptionsAndCommits(listed, descriptions, leaders);
 
         // Request the log offsets only after all commits have arrived, or a busy group could seem ahead of its log.
         Set<String> committedTopics = new HashSet<>();
@@ -98,8 +106,8 @@ final class GroupReader {
 
         List<Gap> gaps = new ArrayList<>(listingGaps);
         gaps.addAll(counts.gaps());
-        if (!observed.isEmpty()) {
-            new ListingVisibility(calls).findHiddenCommitsGap().ifPresent(gaps::add);
+        if (checksForHiddenTopics) {
+            new ListingVisibility(calls, leaders).findHiddenCommitsGap().ifPresent(gaps::add);
         }
         Map<String, ConsumerGroup> groups = new TreeMap<>();
         for (GroupObservation group : observed) {
@@ -129,13 +137,20 @@ final class GroupReader {
         return Observed.of(Collections.unmodifiableMap(groups), gaps);
     }
 
-    private List<GroupObservation> readDescriptionsAndCommits(Map<String, ListedGroup> listed, LeaderCalls leaders) {
-        Map<String, Supplier<Observed<GroupDescription>>> descriptions =
-                new DescribedGroups(calls).ask(listed.values());
-        var commits = new GroupCommits(calls).read(listed, leaders);
+    private List<GroupObservation> readDescriptionsAndCommits(
+            Map<String, ListedGroup> listed, DescribedGroups described, LeaderCalls leaders) {
+        Map<String, Supplier<Observed<GroupDescription>>> descriptions = described.ask(listed.values());
+        var commits = new GroupCommits(calls).read(listed, leaders, scope);
         List<GroupObservation> observed = new ArrayList<>();
         listed.forEach((id, listing) -> observed.add(GroupObservation.of(
-                listing, awaitReply(descriptions.get(id), id), commits.getOrDefault(id, unanswered(id)))));
+                        listing, awaitReply(descriptions.get(id), id), commits.getOrDefault(id, unanswered(id)))
+                .within(scope)));
+        Set<String> deleted = new GroupListings(calls)
+                .findDeleted(observed.stream()
+                        .filter(GroupObservation::wasNotFound)
+                        .map(GroupObservation::listed)
+                        .toList());
+        observed.removeIf(group -> deleted.contains(group.id()));
         // If the caller selected topics, this drops the partitions of groups that read none of them.
         observed.replaceAll(selection);
         return observed;
@@ -179,7 +194,8 @@ final class GroupReader {
                 calls,
                 groups.stream().collect(Collectors.toMap(GroupObservation::id, GroupObservation::listed)),
                 id -> Objects.requireNonNull(ends.get(isolation(id))),
-                leaders);
+                leaders,
+                scope);
         List<GroupObservation> changed = new ArrayList<>();
         for (GroupObservation group : groups) {
             var later = commits.getOrDefault(group.id(), group.commits());

@@ -68,13 +68,15 @@ final class LogRanges {
                 : Observed.unavailable(gaps.getFirst());
     }
 
+    /** Returns the ends with their leader epochs. A partition is missing if its leader did not answer. */
+    Map<TopicPartition, ListOffsetsResultInfo> answeredEnds() {
+        return endReplies.observed(Subject.Partition::new).orElse(Map.of());
+    }
+
     /** Returns the leader epochs that were reported together with the ends. A partition is missing if its leader reported none. */
     Map<TopicPartition, Integer> leaderEpochs() {
         Map<TopicPartition, Integer> epochs = new HashMap<>();
-        endReplies
-                .observed(Subject.Partition::new)
-                .orElse(Map.of())
-                .forEach((partition, end) -> end.leaderEpoch().ifPresent(epoch -> epochs.put(partition, epoch)));
+        answeredEnds().forEach((partition, end) -> end.leaderEpoch().ifPresent(epoch -> epochs.put(partition, epoch)));
         return epochs;
     }
 

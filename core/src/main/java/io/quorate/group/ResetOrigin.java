@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.problem.Reason;
@@ -18,11 +19,12 @@ final class ResetOrigin {
     private ResetOrigin() {}
 
     /** Reads the current cluster id and topic ids, and returns a lookup of them by plan. Sends nothing if there are no plans. */
-    static Function<ResetPlan, Observed<PlanOrigin>> read(AdminCalls calls, List<ResetPlan> plans) {
+    static Function<ResetPlan, Observed<PlanOrigin>> read(
+            AdminCalls calls, LeaderCalls leaders, List<ResetPlan> plans) {
         if (plans.isEmpty()) {
             return plan -> Observed.present(PlanOrigin.UNKNOWN);
         }
-        return PlanOrigin.requestForSubsets(calls, topics(plans)).compose(plan -> topics(List.of(plan)));
+        return PlanOrigin.requestForSubsets(calls, leaders, topics(plans)).compose(plan -> topics(List.of(plan)));
     }
 
     private static Set<String> topics(List<ResetPlan> plans) {

@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.client.ClientFeature;
@@ -34,6 +35,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
@@ -53,25 +55,29 @@ final class ResetReader {
     }
 
     /** Reads all commits before the logs, so that no commit is beyond a log end. What the groups share is read once. */
-    Reading read(List<ResetRequest> requests, PrecedingRecords preceding) {
+    Reading read(List<ResetRequest> requests, PrecedingRecords preceding, LeaderCalls leaders) {
         Set<String> ids = requests.stream().map(ResetRequest::groupId).collect(Collectors.toSet());
-        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(ids);
+        GroupListings.Found found = new GroupListings(calls).find(ids);
+        var described = new GroupListings(calls)
+                .describeExisting(found.listed().orElse(Map.of()).values(), found.descriptions());
+        var listed = withOnly(described.keySet(), found.listed());
         var positions = readPositions(listed, ids);
-        LeaderCalls leaders = calls.leaders(List.of());
-        new ShareGroupOutages(calls, leaders).addHiddenOffsets(listed.orElse(Map.of()), positions);
+        TopicScope scope = scopeOf(requests);
+        leaders.describeWithNextTopics(
+                scope.extent() == TopicScope.Extent.NAMED ? scope.named() : Set.of(ListingVisibility.UNUSED_NAME));
+        new ShareGroupOutages(calls, leaders, scope).addHiddenOffsets(listed.orElse(Map.of()), positions);
+
         Map<String, Set<TopicPartition>> toReset = new HashMap<>();
         requests.forEach(request -> toReset.put(
                 request.groupId(),
                 partitionsToReset(
                         leaders, request, offsets(entryFor(positions, request)).orElse(Map.of()))));
-        LogRanges ends = readLogsAndSettlePositions(leaders, listed, positions, toReset);
-        Map<String, Observed<GroupDescription>> described =
-                new DescribedGroups(calls).read(listed.orElse(Map.of()).values());
+        LogRanges ends = readLogsAndSettlePositions(leaders, requests, listed, positions, toReset);
         // A reset of all commits misses those in topics that the principal may not describe.
         Predicate<ResetRequest> resetsAllCommits = request -> !request.hasExplicitSelection()
                 && entryFor(positions, request).value().isPresent();
         List<Gap> hidden = requests.stream().anyMatch(resetsAllCommits)
-                ? new ListingVisibility(calls)
+                ? new ListingVisibility(calls, leaders)
                         .findHiddenTopicsGap().or(this::hiddenTopics).stream().toList()
                 : List.of();
         Map<ResetTarget, Map<TopicPartition, Observed<Long>>> atTime = new HashMap<>();
@@ -106,6 +112,28 @@ final class ResetReader {
                     logs,
                     leftOut,
                     times);
+        });
+    }
+
+    /** A request that selects no topics or partitions itself covers the group's offsets in all topics. */
+    private static TopicScope scopeOf(List<ResetRequest> requests) {
+        if (!requests.stream().allMatch(ResetRequest::hasExplicitSelection)) {
+            return TopicScope.CLUSTER;
+        }
+        Set<String> topics = new HashSet<>();
+        for (ResetRequest request : requests) {
+            topics.addAll(request.topics());
+            request.partitions().forEach(partition -> topics.add(partition.topic()));
+        }
+        return new TopicScope(TopicScope.Extent.NAMED, topics);
+    }
+
+    private static Observed<Map<String, ListedGroup>> withOnly(
+            Set<String> ids, Observed<Map<String, ListedGroup>> listed) {
+        return listed.map(groups -> {
+            Map<String, ListedGroup> kept = new TreeMap<>(groups);
+            kept.keySet().retainAll(ids);
+            return kept;
         });
     }
 
@@ -148,6 +176,7 @@ final class ResetReader {
      */
     private LogRanges readLogsAndSettlePositions(
             LeaderCalls leaders,
+            List<ResetRequest> requests,
             Observed<Map<String, ListedGroup>> listed,
             Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> positions,
             Map<String, Set<TopicPartition>> toReset) {
@@ -164,32 +193,38 @@ final class ResetReader {
         if (behind.isEmpty()) {
             return ends;
         }
-        positions.putAll(SettledCommits.read(calls, behind, _ -> ends, leaders));
+        positions.putAll(SettledCommits.read(calls, behind, _ -> ends, leaders, TopicScope.CLUSTER));
+        // A group may have been deleted since the first read, and then has nothing left to reset.
+        requests.forEach(request -> offsets(entryFor(positions, request))
+                .value()
+                .ifPresent(
+                        commits -> entryFor(toReset, request).retainAll(partitionsToReset(leaders, request, commits))));
         return ends.withLaterEnds(leaders, all, IsolationLevel.READ_UNCOMMITTED);
     }
 
     /**
-     * Reads the logs and the groups' types at once. The returned function reads a group's commits and then its members, so call it right
-     * before that group's write.
+     * Reads the logs at once. The returned function reads a group's members and then its commits, so call it right before that group's
+     * write. Kafka itself rejects the write if a member has joined in between.
      */
-    Rereading readAgain(List<ResetPlan> plans) {
-        LeaderCalls leaders = calls.leaders(List.of());
+    Rereading readAgain(List<ResetPlan> plans, LeaderCalls leaders) {
         PartitionCounts counts = PartitionCounts.ask(
                 leaders, partitions(plans).stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         Set<TopicPartition> all = partitionsToCheck(plans, counts);
         LogRanges ends = LogRanges.ask(leaders, all);
         var shared = ranges(ends, all);
         Map<TopicPartition, Integer> leaderEpochs = ends.leaderEpochs();
-        Set<String> ids = plans.stream().map(plan -> plan.request().groupId()).collect(Collectors.toSet());
-        Observed<Map<String, ListedGroup>> listed =
-                ids.isEmpty() ? Observed.present(Map.of()) : new GroupListings(calls).find(ids);
         Set<TopicPartition> unreachable = shared.entrySet().stream()
                 .filter(log ->
                         log.getValue().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
-        return new Rereading(unreachable, plan -> {
+        // A broker that has failed meanwhile may also have been a coordinator.
+        LeaderCalls coordinators = unreachable.isEmpty() ? leaders : calls.leaders(List.of());
+        return new Rereading(ends.answeredEnds(), unreachable, plan -> {
             String id = plan.request().groupId();
+            GroupListings.Found found = new GroupListings(calls).find(Set.of(id), coordinators);
+            var listed = found.listed();
+            var described = found.descriptions().read(listed.orElse(Map.of()).values());
             Set<TopicPartition> toCheck = partitionsToCheck(List.of(plan), counts);
             // The position of a share group is derived from the log end, which must therefore be recent.
             var logs = GroupCommits.isShare(listed(listed, id)) && plans.size() > 1
@@ -199,7 +234,7 @@ final class ResetReader {
             var positions = entryFor(readPositions(listed, Set.of(id)), plan.request());
             addAcknowledgedCounts(positions, logs);
             return new ResetObservation(
-                    rereadStanding(id, listed, positions.gaps()),
+                    standing(id, listed, described, positions.gaps()),
                     offsets(positions),
                     logs,
                     counts.otherPartitionsOfSameTopics(partitions(List.of(plan))),
@@ -223,29 +258,14 @@ final class ResetReader {
     /**
      * The result of {@link #readAgain}.
      *
+     * @param ends the end and the leader epoch of each log whose leader has answered
      * @param unreachableLogs the partitions whose leader is offline or could not report the range of the log
      * @param observations reads the group of one plan, and adds what the plans share
      */
-    record Rereading(Set<TopicPartition> unreachableLogs, Function<ResetPlan, ResetObservation> observations) {}
-
-    /**
-     * Describes the group as the type that it had earlier. Unless that finds a live group or its coordinator is unreachable, the group is
-     * looked up again, because it may have been created or have changed its type.
-     */
-    private Observed<Optional<ResetObservation.Standing>> rereadStanding(
-            String id, Observed<Map<String, ListedGroup>> earlier, List<Gap> commitGaps) {
-        DescribedGroups groups = new DescribedGroups(calls);
-        var described =
-                groups.read(Stream.ofNullable(earlier.orElse(Map.of()).get(id)).toList());
-        if (described.values().stream()
-                .anyMatch(one -> one.value()
-                        .map(group -> group.phase() != GroupPhase.DEAD)
-                        .orElseGet(() -> one.gaps().getFirst().category() == Gap.Category.UNREACHABLE))) {
-            return standing(id, earlier, described, commitGaps);
-        }
-        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(id);
-        return standing(id, listed, groups.read(listed.orElse(Map.of()).values()), commitGaps);
-    }
+    record Rereading(
+            Map<TopicPartition, ListOffsetsResultInfo> ends,
+            Set<TopicPartition> unreachableLogs,
+            Function<ResetPlan, ResetObservation> observations) {}
 
     /**
      * Adds to each range in {@code logs} how many offsets after its start offset a share group has acknowledged.
@@ -412,7 +432,8 @@ final class ResetReader {
     /** Whether the group is a share group, and this version of kafka-clients can read and write its offsets. */
     boolean isShareGroup(String groupId) {
         return ClientFeature.SHARE_OFFSETS.isAvailable()
-                && GroupCommits.isShare(listed(new GroupListings(calls).find(groupId), groupId));
+                && GroupCommits.isShare(
+                        listed(new GroupListings(calls).find(Set.of(groupId)).listed(), groupId));
     }
 
     /** Returns the group's listing entry. An unlisted group is treated as a dead classic group without a protocol. */
@@ -422,19 +443,22 @@ final class ResetReader {
     }
 
     Observed<Map<TopicPartition, Long>> readCommits(String groupId) {
-        return offsets(Objects.requireNonNull(readPositions(new GroupListings(calls).find(groupId), Set.of(groupId))
-                .get(groupId)));
+        return offsets(Objects.requireNonNull(
+                readPositions(new GroupListings(calls).find(Set.of(groupId)).listed(), Set.of(groupId))
+                        .get(groupId)));
     }
 
     private Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> readPositions(
             Observed<Map<String, ListedGroup>> listed, Set<String> ids) {
         Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> positions = new HashMap<>();
         Map<String, ListedGroup> reachable = new HashMap<>();
+        LeaderCalls coordinators = calls.leaders(List.of());
         for (String id : ids) {
             ListedGroup group = listed(listed, id);
             // A group that seems dead may only be unlisted because its coordinator is offline.
-            Optional<KafkaException> offline =
-                    group.phase() == GroupPhase.DEAD ? calls.groups().errorIfCoordinatorOffline(id) : Optional.empty();
+            Optional<KafkaException> offline = group.phase() == GroupPhase.DEAD
+                    ? GroupCalls.errorIfCoordinatorOffline(id, coordinators)
+                    : Optional.empty();
             offline.ifPresentOrElse(
                     error -> positions.put(
                             id, Observed.unavailable(AdminErrors.gap(GapSubjects.groupOffsetsSubject(id), error))),

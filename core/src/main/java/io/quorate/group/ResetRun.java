@@ -3,6 +3,8 @@ package io.quorate.group;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.GroupCalls;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.ShareOffsets;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -46,14 +49,15 @@ final class ResetRun {
         if (requests.isEmpty()) {
             return List.of();
         }
-        ResetReader.Reading reading = resets.read(requests, preceding);
+        LeaderCalls leaders = calls.leaders(List.of());
+        ResetReader.Reading reading = resets.read(requests, preceding, leaders);
         List<ResetPlan> plans = requests.stream()
                 .map(request ->
                         ResetDecision.plan(request, reading.observations().apply(request), time.now()))
                 .toList();
         List<ResetPlan> applicable =
                 plans.stream().filter(ResetRun::needsOrigin).toList();
-        var origins = ResetOrigin.read(calls, applicable);
+        var origins = ResetOrigin.read(calls, leaders, applicable);
         return plans.stream()
                 .map(plan -> needsOrigin(plan)
                         ? withOrigin(
@@ -120,15 +124,18 @@ final class ResetRun {
     private List<ResetResult> applyWithSharedRead(List<ResetPlan> plans, ResetTruncation truncation) {
         Predicate<ResetPlan> hasOrigin =
                 plan -> plan.problems().isEmpty() && plan.basis().origin().isPresent();
-        var origins = ResetOrigin.read(calls, plans.stream().filter(hasOrigin).toList());
+        LeaderCalls leaders = calls.leaders(List.of());
+        leaders.describeWithNextTopics(Set.of(GroupCalls.OFFSETS_TOPIC));
+        var origins = ResetOrigin.read(
+                calls, leaders, plans.stream().filter(hasOrigin).toList());
         Function<ResetPlan, List<ResetProblem>> refusals = plan -> hasOrigin.test(plan)
                 ? ResetOrigin.differences(plan.basis().origin().orElseThrow(), origins.apply(plan))
                 : plan.problems();
         List<ResetPlan> applicable =
                 plans.stream().filter(plan -> refusals.apply(plan).isEmpty()).toList();
-        ResetReader.Rereading rereading = resets.readAgain(applicable);
+        ResetReader.Rereading rereading = resets.readAgain(applicable, leaders);
         // The search comes first, so that each group's members and commits are read right before its write.
-        var truncations = truncation.check(applicable, rereading.unreachableLogs());
+        var truncations = truncation.check(applicable, rereading.ends(), rereading.unreachableLogs());
         long since = time.nanos();
         List<ResetResult> results = new ArrayList<>();
         for (ResetPlan plan : plans) {

@@ -4,7 +4,6 @@ package io.quorate.group;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.records.EpochBoundary;
 import io.quorate.internal.records.TruncationSearch;
 import io.quorate.internal.topic.ByPartition;
@@ -17,10 +16,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -79,19 +79,24 @@ final class ResetTruncation {
     }
 
     /**
-     * Reads the leader epochs once for these plans, and searches the logs whose epoch has risen, unless an earlier search still holds.
+     * Searches the logs of these plans whose leader epoch has risen, unless an earlier search still holds.
      * Returns the problems of each plan.
      *
+     * @param ends the ends of the logs, which were just read; a partition is missing if its leader did not answer
      * @param unreachableLogs the partitions that have just failed to report their log; asking them again would only add timeouts
      */
-    Function<ResetPlan, List<ResetProblem>> check(List<ResetPlan> plans, Set<TopicPartition> unreachableLogs) {
+    Function<ResetPlan, List<ResetProblem>> check(
+            List<ResetPlan> plans,
+            Map<TopicPartition, ListOffsetsResultInfo> ends,
+            Set<TopicPartition> unreachableLogs) {
         Map<PlannedLog, Long> highestTargets = new HashMap<>();
         plans.forEach(
                 plan -> targetsToCheck(plan).forEach((log, target) -> highestTargets.merge(log, target, Math::max)));
         highestTargets.keySet().removeIf(log -> unreachableLogs.contains(log.partition()));
-        Map<TopicPartition, LogEnd> ends = readEnds(
-                highestTargets.keySet().stream().map(PlannedLog::partition).collect(Collectors.toSet()));
-        Function<TopicPartition, LogEnd> endOf = partition -> ends.getOrDefault(partition, LogEnd.UNREADABLE);
+        Function<TopicPartition, LogEnd> endOf = partition -> Optional.ofNullable(ends.get(partition))
+                .map(end -> new LogEnd(end.offset(), end.leaderEpoch().orElse(-1)))
+                .orElse(LogEnd.UNREADABLE);
+
         highestTargets.keySet().removeIf(log -> endOf.apply(log.partition()).leaderEpoch() <= log.leaderEpoch());
         Set<PlannedLog> unsearched = new HashSet<>(highestTargets.keySet());
         searches.forEach((log, search) -> {
@@ -158,19 +163,5 @@ final class ResetTruncation {
             }
         }
         return targets;
-    }
-
-    /** A partition is missing if its leader did not answer. */
-    private Map<TopicPartition, LogEnd> readEnds(Set<TopicPartition> partitions) {
-        return partitions.isEmpty()
-                ? Map.of()
-                : calls.leaders(List.of())
-                        .listOffsets(
-                                OffsetQuery.END,
-                                partitions,
-                                end -> new LogEnd(
-                                        end.offset(), end.leaderEpoch().orElse(-1)))
-                        .observed(Subject.Partition::new)
-                        .orElse(Map.of());
     }
 }

@@ -30,21 +30,29 @@ final class SettledCommits {
 
     private final AdminCalls calls;
     private final Map<String, ListedGroup> groups;
+    private final TopicScope scope;
     private final Map<String, Observed<Map<TopicPartition, Commit>>> commits = new HashMap<>();
 
     /** By group, the commits below the log start that a transaction may be replacing. */
     private final Map<String, Map<TopicPartition, Commit>> doubtful = new HashMap<>();
 
-    private SettledCommits(AdminCalls calls, Map<String, ListedGroup> groups) {
+    private SettledCommits(AdminCalls calls, Map<String, ListedGroup> groups, TopicScope scope) {
+        this.scope = scope;
         this.calls = calls;
         this.groups = groups;
     }
 
     /** A commit whose transaction does not end in time is marked as {@linkplain Commit#pending pending}. */
     static Map<String, Observed<Map<TopicPartition, Commit>>> read(
-            AdminCalls calls, Map<String, ListedGroup> groups, Function<String, LogRanges> logs, LeaderCalls leaders) {
-        SettledCommits reading = new SettledCommits(calls, groups);
-        new GroupCommits(calls).read(groups, leaders).forEach((id, found) -> reading.add(id, found, logs.apply(id)));
+            AdminCalls calls,
+            Map<String, ListedGroup> groups,
+            Function<String, LogRanges> logs,
+            LeaderCalls leaders,
+            TopicScope scope) {
+        SettledCommits reading = new SettledCommits(calls, groups, scope);
+        new GroupCommits(calls)
+                .read(groups, leaders, scope)
+                .forEach((id, found) -> reading.add(id, found, logs.apply(id)));
         if (!reading.doubtful.isEmpty()) {
             reading.awaitDoubtfulCommits();
         }
@@ -73,7 +81,11 @@ final class SettledCommits {
                 commits.put(id, stable);
                 doubtful.remove(id);
             }
-            stable.orElse(Map.of()).forEach((partition, one) -> accept(id, partition, one));
+            stable.orElse(Map.of()).forEach((partition, one) -> {
+                if (scope.includes(partition)) {
+                    accept(id, partition, one);
+                }
+            });
         });
         var _ = Poller.every(Duration.ofMillis(50), Time.system())
                 .timeout(Collections.min(List.of(MARKER_WAIT, calls.callTimeout())))
@@ -86,7 +98,7 @@ final class SettledCommits {
         new GroupCommits(calls)
                 .ask(doubtfulGroups())
                 .forEach((id, reply) -> reply.get().orElse(Map.of()).forEach((partition, one) -> {
-                    if (!one.equals(commitsOf(id).get(partition))) {
+                    if (scope.includes(partition) && !one.equals(commitsOf(id).get(partition))) {
                         accept(id, partition, one);
                     }
                 }));

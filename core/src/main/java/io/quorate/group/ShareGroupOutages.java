@@ -7,22 +7,27 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.GroupCommits.Commit;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ClusterCalls;
+import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.HiddenShareOffsets;
 import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.client.ClientFeature;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Applies {@link HiddenShareOffsets} to the offsets that lag and reset plans are computed from, so that they do not take a partition in an
  * outage for one that the share group has not begun.
  */
-record ShareGroupOutages(AdminCalls calls, LeaderCalls leaders) {
+record ShareGroupOutages(AdminCalls calls, LeaderCalls leaders, TopicScope scope) {
     /** Replaces the entries of the affected share groups in {@code commits}. Sends nothing if there is no readable share group. */
     void addHiddenOffsets(Map<String, ListedGroup> groups, Map<String, Observed<Map<TopicPartition, Commit>>> commits) {
         Map<String, Set<TopicPartition>> reported = new HashMap<>();
@@ -34,8 +39,7 @@ record ShareGroupOutages(AdminCalls calls, LeaderCalls leaders) {
         if (reported.isEmpty()) {
             return;
         }
-        // All topics are needed, because nothing else names a topic whose partitions are all offline.
-        Observed<Set<String>> names = calls.topics().listNames().observed("topics");
+        Observed<Set<String>> names = topicsToSearch(reported);
         PartitionCounts topics = PartitionCounts.ask(leaders, names.orElse(Set.of()));
         List<TopicPartition> offline = topics.counts().keySet().stream()
                 .flatMap(topic ->
@@ -49,7 +53,8 @@ record ShareGroupOutages(AdminCalls calls, LeaderCalls leaders) {
             Map<TopicPartition, Commit> partitions =
                     new HashMap<>(requireNonNull(commits.get(id)).orElse(Map.of()));
             List<Gap> gaps = new ArrayList<>(names.gaps());
-            gaps.addAll(topics.gaps());
+            // DESCRIBE on the coordinators' topic is optional.
+            topics.gaps().stream().filter(gap -> !isDenialOfCoordinators(gap)).forEach(gaps::add);
             HiddenShareOffsets.Outcome outcome = outcomes.get(id);
             if (outcome != null) {
                 gaps.addAll(outcome.gaps());
@@ -57,6 +62,44 @@ record ShareGroupOutages(AdminCalls calls, LeaderCalls leaders) {
             }
             commits.put(id, Observed.of(partitions, gaps));
         }
+    }
+
+    /** Kafka's client drops the partitions that it hides, so only a search of all topics finds one whose partitions are all offline. */
+    private Observed<Set<String>> topicsToSearch(Map<String, Set<TopicPartition>> reported) {
+        Set<String> topics = new HashSet<>(scope.named());
+        reported.values().forEach(partitions -> partitions.forEach(partition -> topics.add(partition.topic())));
+        topics.add(HiddenShareOffsets.SHARE_GROUP_STATE);
+        boolean needsAllTopics = switch (scope.extent()) {
+            case CLUSTER -> true;
+            case READ_BY_GROUPS -> mayHaveOutage(topics);
+            case NAMED -> false;
+        };
+        return needsAllTopics ? calls.topics().listNames().observed("topics") : Observed.present(topics);
+    }
+
+    /**
+     * Whether a broker is fenced, or a replica of these topics or of the coordinators' topics is missing, or either is unknown. The
+     * coordinators' many partitions usually also reveal a failed log dir, and a broker that is no longer registered.
+     */
+    private boolean mayHaveOutage(Set<String> topics) {
+        leaders.describeWithNextTopics(topics);
+        return !leaders.isFullyInSync(GroupCalls.OFFSETS_TOPIC)
+                || !topics.stream().allMatch(leaders::isFullyInSync)
+                || calls.cluster()
+                        .describeWithFenced()
+                        .map(ShareGroupOutages::mayHaveFencedBroker)
+                        .observed("brokers")
+                        .orElse(true);
+    }
+
+    private static boolean mayHaveFencedBroker(ClusterCalls.Description cluster) {
+        return !ClientFeature.FENCED_BROKERS.isAvailable()
+                || cluster.nodes().stream().anyMatch(Node::isFenced);
+    }
+
+    private static boolean isDenialOfCoordinators(Gap gap) {
+        return gap.category() == Gap.Category.DENIED
+                && gap.subject().equals(Gap.topicSubject(HiddenShareOffsets.SHARE_GROUP_STATE));
     }
 
     private static void addOutcome(

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -27,17 +26,17 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 /** Reads one group by its id for {@link ConsumerGroups}, and formats it as a table. */
 final class SingleGroupReader {
     private final AdminCalls calls;
-    private final GroupReader reader;
+    private final Function<TopicScope, GroupReader> readerOfScope;
 
-    SingleGroupReader(AdminCalls calls, GroupReader reader) {
+    SingleGroupReader(AdminCalls calls, Function<TopicScope, GroupReader> readerOfScope) {
         this.calls = calls;
-        this.reader = reader;
+        this.readerOfScope = readerOfScope;
     }
 
     Observed<ConsumerGroup> read(String groupId) {
-        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(groupId);
-        ListedGroup group = listed.orElse(Map.of()).get(groupId);
-        if (group == null) {
+        GroupListings.Found found = new GroupListings(calls).find(Set.of(groupId));
+        Observed<Map<String, ListedGroup>> listed = found.listed();
+        if (!listed.orElse(Map.of()).containsKey(groupId)) {
             // A listing silently leaves out a group that is denied, or whose coordinator is offline. A request for its
             // offsets reports those errors, and so tells them from a group that does not exist.
             List<Gap> commitGaps = new ListingVisibility(calls.briefly()).hasNoGroups()
@@ -48,16 +47,24 @@ final class SingleGroupReader {
             return Observed.unavailable(
                     Stream.concat(commitGaps.stream(), listed.gaps().stream().filter(gap -> !gap.needsNewerClient()))
                             .findFirst()
-                            .orElse(new Gap(
-                                    Gap.Category.VANISHED,
-                                    Reason.of(
-                                            GroupIdNotFoundException.class,
-                                            new Subject.Group(groupId),
-                                            "it does not exist; check the name and the cluster"))));
+                            .orElse(missingGroupGap(groupId)));
         }
-        Observed<Map<String, ConsumerGroup>> read =
-                reader.read(Map.of(groupId, group), List.of(), calls.leaders(List.of()));
-        return Observed.of(Objects.requireNonNull(read.orElse(Map.of()).get(groupId)), read.gaps());
+        var scope = new TopicScope(
+                TopicScope.Extent.READ_BY_GROUPS, found.descriptions().knownAssignedTopics());
+        Observed<Map<String, ConsumerGroup>> read = readerOfScope
+                .apply(scope)
+                .read(listed.orElse(Map.of()), List.of(), found.descriptions(), calls.leaders(List.of()));
+        ConsumerGroup group = read.orElse(Map.of()).get(groupId);
+        return group == null ? Observed.unavailable(missingGroupGap(groupId)) : Observed.of(group, read.gaps());
+    }
+
+    private static Gap missingGroupGap(String groupId) {
+        return new Gap(
+                Gap.Category.VANISHED,
+                Reason.of(
+                        GroupIdNotFoundException.class,
+                        new Subject.Group(groupId),
+                        "it does not exist; check the name and the cluster"));
     }
 
     String table(String groupId) {

@@ -471,7 +471,7 @@ abstract class GroupChangesCases {
                 .get(60, TimeUnit.SECONDS);
     }
 
-    private static Map<TopicPartition, Long> committed(TestCluster cluster, String group) throws Exception {
+    static Map<TopicPartition, Long> committed(TestCluster cluster, String group) throws Exception {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         Admin admin = cluster.admin();
         admin.listConsumerGroupOffsets(group)

@@ -101,6 +101,7 @@ abstract class GroupTypesCases {
                 .hasSize(4)
                 .allSatisfy(listed -> assertThat(Optional.ofNullable(
                                 byId.identify(List.of(listed.groupId())).get(listed.groupId())))
+                        .map(DescribedGroups.Identified::listed)
                         .hasValue(GroupsOfEveryType.translator(id -> {}).apply(listed)));
         assertThat(byId.identify(List.of(topic + "-missing"))).isEmpty();
         for (String type : List.of("-classic", "-consumer")) {

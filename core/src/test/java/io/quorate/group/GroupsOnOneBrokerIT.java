@@ -20,5 +20,5 @@ class GroupsOnOneBrokerIT {
     class Sequences extends CallSequenceCases {}
 
     @Nested
-    class RequestCounts extends RequestCountCases {}
+    class Deleted extends DeletedGroupCases {}
 }

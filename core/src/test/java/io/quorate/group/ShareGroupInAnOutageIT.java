@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 class ShareGroupInAnOutageIT {
     private static final String GROUP = "workers";
     private static final String UNAFFECTED_GROUP = "auditors";
+    private static final String WHOLLY_HIDDEN_GROUP = "couriers";
     private static final TopicPartition ONLINE = new TopicPartition("jobs", 0);
     private static final TopicPartition OFFLINE = new TopicPartition("jobs", 1);
 
@@ -42,6 +43,7 @@ class ShareGroupInAnOutageIT {
             admin.createTopics(List.of(
                             new NewTopic("__consumer_offsets", Map.of(0, List.of(1))),
                             new NewTopic("__share_group_state", Map.of(0, List.of(1))),
+                            new NewTopic("audit", Map.of(0, List.of(1))),
                             new NewTopic("jobs", Map.of(0, List.of(1), 1, List.of(2)))))
                     .all()
                     .get();
@@ -49,6 +51,9 @@ class ShareGroupInAnOutageIT {
                     .all()
                     .get();
             admin.alterShareGroupOffsets(UNAFFECTED_GROUP, Map.of(ONLINE, 0L))
+                    .all()
+                    .get();
+            admin.alterShareGroupOffsets(WHOLLY_HIDDEN_GROUP, Map.of(OFFLINE, 0L))
                     .all()
                     .get();
             Await.until(() -> assertThat(startOffsets(admin)).containsOnlyKeys(ONLINE, OFFLINE));
@@ -62,6 +67,13 @@ class ShareGroupInAnOutageIT {
                             .describe())
                     .contains("could skip records in partition " + OFFLINE);
             assertThatLagAndExportsShowTheOutage(quorate);
+            assertThat(quorate.recordDeletion().planPurge("audit").groups().gaps())
+                    .isEmpty();
+            assertThat(quorate.recordDeletion()
+                            .plan(Map.of(ONLINE, 0L))
+                            .groups()
+                            .gaps())
+                    .anySatisfy(gap -> assertThat(gap.describe()).contains("share group " + GROUP, OFFLINE.toString()));
             ClusterBackup partial = quorate.backup();
             assertThat(partial.groups().orElseThrow())
                     .hasEntrySatisfying(
@@ -91,6 +103,9 @@ class ShareGroupInAnOutageIT {
         assertThat(affected.gaps()).anySatisfy(gap -> assertThat(gap.describe()).contains("no leader for " + OFFLINE));
         assertThat(affected.value().flatMap(ConsumerGroup::lag)).contains(new LagSum(0, 0, 0, 1, 0));
         assertThat(quorate.groups().observe(UNAFFECTED_GROUP).gaps()).isEmpty();
+        assertThat(quorate.groups().observe(WHOLLY_HIDDEN_GROUP).gaps())
+                .as("Kafka's answer names none of this group's topics")
+                .anySatisfy(gap -> assertThat(gap.describe()).contains("no leader for " + OFFLINE));
 
         GroupChanges changes = quorate.groupChanges();
         ResetPlan export = changes.plan(

@@ -2,6 +2,7 @@
 package io.quorate.internal.admin;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.internal.client.ClientFeature;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -45,6 +47,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code Admin} calls for groups, their members and their committed offsets. Callers get an instance from {@link AdminCalls}, which
@@ -55,6 +58,9 @@ import org.apache.kafka.common.acl.AclOperation;
  * broker has listed, use {@link #errorIfCoordinatorOffline} or {@link #mayHaveCoordinator}.
  */
 public final class GroupCalls {
+    /** The leaders of this topic's partitions are the group coordinators. */
+    public static final String OFFSETS_TOPIC = "__consumer_offsets";
+
     /** Without batching, each group costs two round trips. This many groups fit into one call timeout even on a slow link. */
     private static final int MAX_UNBATCHED_GROUPS = 16;
 
@@ -63,14 +69,17 @@ public final class GroupCalls {
     /** Whether reads may name many groups in one request. If not, they are sent for 16 groups at a time, one batch after another. */
     private final boolean batchesReads;
 
+    private final @Nullable BiConsumer<String, Traits> traitsListener;
+
     GroupCalls(AdminCalls calls) {
-        this(calls, false);
+        this(calls, false, null);
     }
 
-    private GroupCalls(AdminCalls calls, boolean batchesReads) {
+    private GroupCalls(AdminCalls calls, boolean batchesReads, @Nullable BiConsumer<String, Traits> traitsListener) {
         this.calls = calls;
         this.admin = calls.admin();
         this.batchesReads = batchesReads;
+        this.traitsListener = traitsListener;
     }
 
     /**
@@ -91,7 +100,30 @@ public final class GroupCalls {
                                 .describeFeatures()
                                 .map(features -> features.finalizedFeatures().containsKey("metadata.version"))
                                 .observed("features")
-                                .orElse(false));
+                                .orElse(false),
+                traitsListener);
+    }
+
+    /**
+     * What the description of a classic or consumer group tells about a commit for it.
+     *
+     * @param lacksProtocolType whether the group has only ever had commits
+     * @param authorizedOperations what the principal may do with the group; empty if the cluster does not report that
+     */
+    public record Traits(boolean lacksProtocolType, Set<AclOperation> authorizedOperations) {}
+
+    /**
+     * Returns an instance whose descriptions of classic and consumer groups also pass each group's traits to the listener, on the client's
+     * thread. Before Kafka 2.3 they then fail as unsupported.
+     */
+    public GroupCalls reportingTraitsTo(BiConsumer<String, Traits> listener) {
+        return new GroupCalls(calls, batchesReads, listener);
+    }
+
+    private void reportTraits(String groupId, boolean lacksProtocolType, @Nullable Set<AclOperation> allowed) {
+        if (traitsListener != null) {
+            traitsListener.accept(groupId, new Traits(lacksProtocolType, requireNonNullElse(allowed, Set.of())));
+        }
     }
 
     /** The groups of the coordinators that responded, and the errors of the others. */
@@ -158,7 +190,12 @@ public final class GroupCalls {
      * describes {@code __consumer_offsets}.
      */
     public Optional<KafkaException> errorIfCoordinatorOffline(String groupId) {
-        return OfflineCoordinators.errorsForGroups(calls).apply(groupId);
+        return errorIfCoordinatorOffline(groupId, calls.leaders(List.of()));
+    }
+
+    /** Like the method above, from the description that {@code leaders} has or gets. */
+    public static Optional<KafkaException> errorIfCoordinatorOffline(String groupId, LeaderCalls leaders) {
+        return OfflineCoordinators.errorsForGroups(leaders).apply(groupId);
     }
 
     /**
@@ -166,8 +203,8 @@ public final class GroupCalls {
      * {@code __consumer_offsets} fails for another reason than a missing ACL, because a lookup of a coordinator would create that topic if
      * it is missing. Old brokers, such as 2.6, create the topic even when it is only described.
      */
-    public Predicate<String> mayHaveCoordinator() {
-        return OfflineCoordinators.safeToLookUp(calls);
+    public static Predicate<String> mayHaveCoordinator(LeaderCalls leaders) {
+        return OfflineCoordinators.safeToLookUp(leaders);
     }
 
     public <T> Replies<String, T> describeConsumerGroups(
@@ -176,9 +213,16 @@ public final class GroupCalls {
                 ids,
                 "DescribeGroups",
                 (batch, timeoutMs) -> Call.converted(
-                        admin.describeConsumerGroups(batch, new DescribeConsumerGroupsOptions().timeoutMs(timeoutMs))
+                        admin.describeConsumerGroups(
+                                        batch,
+                                        new DescribeConsumerGroupsOptions()
+                                                .includeAuthorizedOperations(traitsListener != null)
+                                                .timeoutMs(timeoutMs))
                                 .describedGroups()::get,
-                        convert));
+                        group -> {
+                            reportTraits(group.groupId(), group.isSimpleConsumerGroup(), group.authorizedOperations());
+                            return convert.apply(group);
+                        }));
     }
 
     public <T> Replies<String, T> describeClassicGroups(
@@ -188,9 +232,16 @@ public final class GroupCalls {
                 ids,
                 "DescribeGroups",
                 (batch, timeoutMs) -> Call.converted(
-                        admin.describeClassicGroups(batch, new DescribeClassicGroupsOptions().timeoutMs(timeoutMs))
+                        admin.describeClassicGroups(
+                                        batch,
+                                        new DescribeClassicGroupsOptions()
+                                                .includeAuthorizedOperations(traitsListener != null)
+                                                .timeoutMs(timeoutMs))
                                 .describedGroups()::get,
-                        convert));
+                        group -> {
+                            reportTraits(group.groupId(), group.isSimpleConsumerGroup(), group.authorizedOperations());
+                            return convert.apply(group);
+                        }));
     }
 
     public <T> Replies<String, T> describeShareGroups(
@@ -325,8 +376,15 @@ public final class GroupCalls {
 
     /** Commits offsets for many groups, and returns the error of each group that failed. A group fails if any of its partitions does. */
     public Map<String, KafkaException> commit(Map<String, Map<TopicPartition, OffsetAndMetadata>> offsets) {
+        return commit(offsets, calls.leaders(List.of()));
+    }
+
+    /** Like the method above. It finds offline coordinators in the description that {@code leaders} has or gets. */
+    public Map<String, KafkaException> commit(
+            Map<String, Map<TopicPartition, OffsetAndMetadata>> offsets, LeaderCalls leaders) {
         return writeToGroups(
                 offsets.keySet(),
+                leaders,
                 new Call<String, Void>(
                                 "OffsetCommit",
                                 (batch, timeoutMs) -> id -> admin.alterConsumerGroupOffsets(
@@ -347,6 +405,7 @@ public final class GroupCalls {
     public Map<String, KafkaException> delete(Collection<String> ids) {
         return writeToGroups(
                 ids,
+                calls.leaders(List.of()),
                 new Call<String, Void>(
                                 "DeleteGroups",
                                 (batch, timeoutMs) -> admin.deleteConsumerGroups(
@@ -356,11 +415,12 @@ public final class GroupCalls {
     }
 
     /** Sends a write whose keys are group ids. A group whose coordinator is offline fails without being sent. */
-    private Map<String, KafkaException> writeToGroups(Collection<String> ids, Call<String, Void> call) {
+    private Map<String, KafkaException> writeToGroups(
+            Collection<String> ids, LeaderCalls leaders, Call<String, Void> call) {
         if (ids.isEmpty()) {
             return Map.of();
         }
-        Function<String, Optional<KafkaException>> offlineError = OfflineCoordinators.errorsForGroups(calls);
+        Function<String, Optional<KafkaException>> offlineError = OfflineCoordinators.errorsForGroups(leaders);
         return AdminErrors.explainGroupWriteTimeouts(
                 calls.write(ids, call.maxKeysPerBatch(MAX_UNBATCHED_GROUPS).withPrecheck(keys -> offlineError)));
     }

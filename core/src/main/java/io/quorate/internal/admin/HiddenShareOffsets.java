@@ -28,12 +28,12 @@ import org.apache.kafka.common.TopicPartition;
  * yet. That is noticed only in topics in which another partition of the group is known, because asking about every topic for every group
  * would be slow. A share coordinator in that state is not noticed.
  *
- * @param offline the partitions of the cluster that have no leader
+ * @param offline the partitions without a leader, among the topics that are searched
  * @param partitionCount gives 0 for an unknown topic
  */
 public record HiddenShareOffsets(AdminCalls calls, List<TopicPartition> offline, ToIntFunction<String> partitionCount) {
     /** The leaders of this topic's partitions are the share coordinators. */
-    private static final String SHARE_GROUP_STATE = "__share_group_state";
+    public static final String SHARE_GROUP_STATE = "__share_group_state";
 
     private static final Set<String> NOT_CONSUMED = Set.of("__consumer_offsets", "__transaction_state");
 

@@ -2,6 +2,7 @@
 package io.quorate.internal.admin;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.DeletedRecords;
 import org.apache.kafka.clients.admin.DescribeProducersOptions;
@@ -35,6 +38,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
@@ -42,7 +46,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * The {@code Admin} calls that go to the leaders of partitions: listing offsets, describing producers and deleting records. An operation
- * gets an instance from {@link AdminCalls#leaders}. The instance remembers the leaders, so use it for one operation only. Not thread-safe.
+ * gets an instance from {@link AdminCalls#leaders}. The instance remembers the topics that it has described, so that the steps of an
+ * operation share one description. Use it for one operation only. Not thread-safe.
  *
  * <p>For a partition that has no leader or does not exist, {@code Admin} requests metadata without a pause until the call times out, and a
  * call cannot be cancelled. So such a partition fails here at once, and is never sent. Reads take two more precautions against a partition
@@ -73,13 +78,34 @@ public final class LeaderCalls {
     /** By broker id. Each broker is pinged at most once by this instance. */
     private final Map<Integer, Reply<?>> pings = new HashMap<>();
 
-    /** A topic's partition count, and functions from a partition's number to its leader's id and to the size of its ISR. */
-    private record TopicLeaders(int partitions, IntUnaryOperator leader, IntUnaryOperator isrSize) {}
+    /** The topics that join the next description: see {@link #describeWithNextTopics}. */
+    private final Set<String> joiningTopics = new HashSet<>();
+
+    private boolean readsAuthorizedOperations;
+
+    /**
+     * What is kept of a topic's description. The functions take a partition's number.
+     *
+     * @param authorizedOperations empty if they were not asked for, or not reported
+     */
+    private record TopicLeaders(
+            Uuid id,
+            int partitions,
+            IntUnaryOperator leader,
+            IntUnaryOperator isrSize,
+            IntUnaryOperator replicaCount,
+            Set<AclOperation> authorizedOperations) {}
 
     LeaderCalls(AdminCalls calls, Collection<Topic> observed) {
         this.calls = calls;
         for (Topic topic : observed) {
-            TopicLeaders topicLeaders = new TopicLeaders(topic.partitionCount(), topic::leader, topic::inSyncCount);
+            TopicLeaders topicLeaders = new TopicLeaders(
+                    topic.id(),
+                    topic.partitionCount(),
+                    topic::leader,
+                    topic::inSyncCount,
+                    topic::replicationFactor,
+                    Set.of());
             leadersByTopic.put(topic.name(), () -> topicLeaders);
         }
     }
@@ -174,6 +200,47 @@ public final class LeaderCalls {
     public Optional<KafkaException> describeAsFirstCall(String topic) {
         awaitAndCache(() -> calls.topics().describeAsFirstCall(List.of(topic), LeaderCalls::toTopicLeaders));
         return requireNonNull(leadersByTopic.get(topic)).error();
+    }
+
+    /** Has these topics described together with the next ones that are needed. Describing them later would take two more requests. */
+    public void describeWithNextTopics(Collection<String> topics) {
+        joiningTopics.addAll(topics);
+    }
+
+    /** Makes the descriptions from now on ask what the principal may do, for {@link #authorizedOperations}. */
+    public void includeAuthorizedOperations() {
+        readsAuthorizedOperations = true;
+    }
+
+    /** Returns what the principal may do with a topic. The set is empty if that was not asked, or if the cluster did not say. */
+    public Set<AclOperation> authorizedOperations(String topic) {
+        return descriptionOf(topic)
+                .map(TopicLeaders::authorizedOperations)
+                .observed(Gap.topicSubject(topic))
+                .orElse(Set.of());
+    }
+
+    /** Returns the id of a topic, or the error of its description. */
+    public Reply<Uuid> topicId(String topic) {
+        return descriptionOf(topic).map(TopicLeaders::id);
+    }
+
+    /** Whether the topic could be described, and each of its partitions has a leader and all replicas in sync. */
+    public boolean isFullyInSync(String topic) {
+        Reply<TopicLeaders> reply = descriptionOf(topic);
+        if (reply.error().isPresent()) {
+            return false;
+        }
+        TopicLeaders found = reply.get();
+        return IntStream.range(0, found.partitions())
+                .allMatch(index -> found.leader().applyAsInt(index) != Partition.NO_LEADER
+                        && found.isrSize().applyAsInt(index)
+                                == found.replicaCount().applyAsInt(index));
+    }
+
+    private Reply<TopicLeaders> descriptionOf(String topic) {
+        describeUncachedTopics(Set.of(topic));
+        return requireNonNull(leadersByTopic.get(topic));
     }
 
     /** Returns the partitions of a topic, in order. The list is empty if the topic cannot be described. */
@@ -312,11 +379,24 @@ public final class LeaderCalls {
 
     /** Requests the descriptions of the topics that are not cached yet, and caches the replies without waiting for them. */
     private void describeUncachedTopics(Set<String> names) {
-        List<String> uncached = names.stream()
+        if (leadersByTopic.keySet().containsAll(names)) {
+            return;
+        }
+        List<String> uncached = Stream.concat(names.stream(), joiningTopics.stream())
                 .filter(name -> !leadersByTopic.containsKey(name))
+                .distinct()
                 .sorted()
                 .toList();
-        if (!uncached.isEmpty()) {
+        joiningTopics.clear();
+        if (readsAuthorizedOperations) {
+            awaitAndCache(() -> calls.topics().describeWithAuthorizedOperations(uncached, LeaderCalls::toTopicLeaders));
+            // Before Kafka 2.3, that request fails as a whole.
+            readsAuthorizedOperations = descriptionOf(uncached.getFirst())
+                    .error()
+                    .filter(error -> AdminErrors.classify(error) == AdminErrors.Kind.UNSUPPORTED)
+                    .isEmpty();
+        }
+        if (!readsAuthorizedOperations) {
             awaitAndCache(() -> calls.topics().describe(uncached, LeaderCalls::toTopicLeaders));
         }
     }
@@ -335,13 +415,21 @@ public final class LeaderCalls {
     private static TopicLeaders toTopicLeaders(TopicDescription topic) {
         int[] leaders = new int[topic.partitions().size()];
         int[] isrSizes = new int[leaders.length];
+        int[] replicaCounts = new int[leaders.length];
         for (TopicPartitionInfo info : topic.partitions()) {
             leaders[info.partition()] = info.leader() == null || info.leader().isEmpty()
                     ? Partition.NO_LEADER
                     : info.leader().id();
             isrSizes[info.partition()] = info.isr().size();
+            replicaCounts[info.partition()] = info.replicas().size();
         }
-        return new TopicLeaders(leaders.length, index -> leaders[index], index -> isrSizes[index]);
+        return new TopicLeaders(
+                topic.topicId(),
+                leaders.length,
+                index -> leaders[index],
+                index -> isrSizes[index],
+                index -> replicaCounts[index],
+                requireNonNullElse(topic.authorizedOperations(), Set.of()));
     }
 
     /**

@@ -38,9 +38,16 @@ public final class ListingVisibility {
     private static final String HIDDEN_GROUPS_SUBJECT = "groups that this principal may not describe";
 
     private final AdminCalls calls;
+    private final LeaderCalls leaders;
 
     public ListingVisibility(AdminCalls calls) {
+        this(calls, calls.leaders(List.of()));
+    }
+
+    /** Shares the descriptions of topics with the rest of an operation, which can have {@link #UNUSED_NAME} described with its own topics. */
+    public ListingVisibility(AdminCalls calls, LeaderCalls leaders) {
         this.calls = calls;
+        this.leaders = leaders;
     }
 
     /** Returns why the list of topics may be incomplete; empty if the principal may describe the unused name. */
@@ -110,7 +117,7 @@ public final class ListingVisibility {
     }
 
     private boolean lacksOffsetsTopic() {
-        return gapOfDescribingTopic("__consumer_offsets")
+        return gapOfDescribingTopic(GroupCalls.OFFSETS_TOPIC)
                 .filter(gap -> gap.category() == Gap.Category.VANISHED)
                 .isPresent();
     }
@@ -133,8 +140,7 @@ public final class ListingVisibility {
             return Optional.empty();
         }
         return toGap(
-                        calls.groups()
-                                .errorIfCoordinatorOffline(UNUSED_NAME)
+                        GroupCalls.errorIfCoordinatorOffline(UNUSED_NAME, leaders)
                                 .or(() -> calls.groups()
                                         .describeConsumerGroups(List.of(UNUSED_NAME), group -> group)
                                         .only()
@@ -190,8 +196,7 @@ public final class ListingVisibility {
 
     /** Describes a topic, and returns the error as a gap; empty if the topic could be described. */
     private Optional<Gap> gapOfDescribingTopic(String name) {
-        return toGap(
-                calls.topics().describe(List.of(name), topic -> topic).only().error(), HIDDEN_TOPICS_SUBJECT);
+        return toGap(leaders.topicId(name).error(), HIDDEN_TOPICS_SUBJECT);
     }
 
     /** Converts an error to a gap. In its text, "*" replaces the unused name, so that a missing ACL is reported for all resources. */

@@ -17,27 +17,24 @@ import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
  * them without sending a request. {@code Admin} would look for such a coordinator without a pause until the call times out.
  *
  * <p>An id's coordinator is the leader of the partition of {@code __consumer_offsets} or {@code __transaction_state} that the id hashes to.
- * Each method describes that topic once, and the function that it returns answers from that description.
+ * Each method needs one description of that topic, and the function that it returns answers from that description.
  */
 final class OfflineCoordinators {
-    private static final String OFFSETS_TOPIC = "__consumer_offsets";
-
     private OfflineCoordinators() {}
 
     /** Returns a function that gives an error for each group id whose coordinator is offline. */
-    static Function<String, Optional<KafkaException>> errorsForGroups(AdminCalls calls) {
-        return errorsForIds(calls.leaders(List.of()), OFFSETS_TOPIC);
+    static Function<String, Optional<KafkaException>> errorsForGroups(LeaderCalls leaders) {
+        return errorsForIds(leaders, GroupCalls.OFFSETS_TOPIC);
     }
 
     /**
      * Returns a test of whether a group's coordinator can be looked up without harm: {@code __consumer_offsets} exists, or the principal
      * may not describe it, and the coordinator is not known to be offline. A lookup would create that topic if it is missing.
      */
-    static Predicate<String> safeToLookUp(AdminCalls calls) {
-        LeaderCalls leaders = calls.leaders(List.of());
-        boolean topicExistsOrIsHidden = leaders.partitionCounts(Set.of(OFFSETS_TOPIC)).gaps().stream()
+    static Predicate<String> safeToLookUp(LeaderCalls leaders) {
+        boolean topicExistsOrIsHidden = leaders.partitionCounts(Set.of(GroupCalls.OFFSETS_TOPIC)).gaps().stream()
                 .allMatch(gap -> gap.category() == Gap.Category.DENIED);
-        Function<String, Optional<KafkaException>> offlineError = errorsForIds(leaders, OFFSETS_TOPIC);
+        Function<String, Optional<KafkaException>> offlineError = errorsForIds(leaders, GroupCalls.OFFSETS_TOPIC);
         return groupId -> topicExistsOrIsHidden && offlineError.apply(groupId).isEmpty();
     }
 

@@ -3,6 +3,7 @@ package io.quorate.internal.admin;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.planning.PlanFacts;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -10,7 +11,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -28,18 +28,20 @@ public record PlanOrigin(String clusterId, Map<String, Uuid> topicIds) {
     /** Reads the ids of the cluster and of the partitions' topics. Topics that do not exist are left out. */
     public static Observed<PlanOrigin> read(AdminCalls calls, Stream<TopicPartition> partitions) {
         Set<String> topics = partitions.map(TopicPartition::topic).collect(Collectors.toSet());
-        return requestForSubsets(calls, topics).apply(topics);
+        return requestForSubsets(calls, calls.leaders(List.of()), topics).apply(topics);
     }
 
     /**
-     * Requests the ids once for several plans, and returns a function that gives the origin for any subset of these topics. A topic that
-     * does not exist is left out. Any other error of a topic makes only those origins unavailable whose subset names it.
+     * Requests the ids once for several plans, unless {@code leaders} has them, and returns a function that gives the origin for any
+     * subset of these topics. A topic that does not exist is left out. Any other error of a topic makes only those origins unavailable whose
+     * subset names it.
      */
     public static Function<Set<String>, Observed<PlanOrigin>> requestForSubsets(
-            AdminCalls calls, Set<String> allTopics) {
+            AdminCalls calls, LeaderCalls leaders, Set<String> allTopics) {
         Reply<ClusterCalls.Description> cluster = calls.cluster().describe();
         Map<String, Reply<Uuid>> ids = new TreeMap<>();
-        calls.topics().describe(allTopics, TopicDescription::topicId).forEach(ids::put);
+        leaders.describeWithNextTopics(allTopics);
+        allTopics.forEach(topic -> ids.put(topic, leaders.topicId(topic)));
         return topicsOfPlan -> cluster.map(description -> {
                     Map<String, Uuid> topics = new TreeMap<>();
                     for (String topic : topicsOfPlan) {

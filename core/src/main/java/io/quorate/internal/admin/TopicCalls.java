@@ -58,11 +58,14 @@ public final class TopicCalls {
      * fails as unsupported.
      */
     public Replies<String, Set<AclOperation>> readAuthorizedOperations(Collection<String> names) {
+        return describeWithAuthorizedOperations(
+                names, topic -> topic.authorizedOperations() == null ? Set.of() : topic.authorizedOperations());
+    }
+
+    <T> Replies<String, T> describeWithAuthorizedOperations(
+            Collection<String> names, Function<TopicDescription, T> convert) {
         return calls.read(
-                names,
-                describeCall(
-                        topic -> topic.authorizedOperations() == null ? Set.of() : topic.authorizedOperations(),
-                        () -> new DescribeTopicsOptions().includeAuthorizedOperations(true)));
+                names, describeCall(convert, () -> new DescribeTopicsOptions().includeAuthorizedOperations(true)));
     }
 
     public <T> Replies<String, T> describe(Collection<String> names, Function<TopicDescription, T> convert) {

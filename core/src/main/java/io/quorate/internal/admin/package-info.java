@@ -90,7 +90,8 @@
  *
  * <ul>
  *   <li>{@code Admin} repeats the lookup of a leaderless partition or an offline coordinator without a pause, so such a key fails unsent. A
- *       leader that is the only in-sync replica is pinged, because it may be dead and not yet fenced. A topic that loses its leader during
+ *       leader that is the only in-sync replica is pinged, because it may be dead and not yet fenced, unless it has responded
+ *       while the topic was described ({@link BrokerResponses}). A topic that loses its leader during
  *       a call still causes a burst of lookups, and so does an offline coordinator whose topic the principal may not describe.
  *   <li>Before OffsetFetch 8, a call for many groups times out, so each group gets its own call, 16 at a time.
  *   <li>{@code validateOnly} spends mutation quota, so topics are created without validation. A restore still validates, because it writes

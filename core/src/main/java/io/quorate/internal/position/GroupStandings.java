@@ -8,14 +8,18 @@ import io.quorate.cluster.Observed;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.group.GroupPhase;
+import io.quorate.group.internal.ReaderSearch;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.GroupCalls;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.admin.Replies;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.topic.GroupStanding;
 import io.quorate.problem.Subject;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -24,7 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.common.acl.AclOperation;
 
@@ -33,7 +37,32 @@ import org.apache.kafka.common.acl.AclOperation;
  * asks the brokers what the principal may do, which needs only DESCRIBE. If they do not say, the group counts as one that can be moved.
  */
 public final class GroupStandings {
-    private GroupStandings() {}
+    private final AdminCalls calls;
+    private final LeaderCalls leaders;
+    private final Map<String, GroupCalls.Traits> traits = new ConcurrentHashMap<>();
+    private final Observed<Map<String, ConsumerGroup>> allGroups;
+
+    private GroupStandings(AdminCalls calls, Set<String> topics) {
+        this.calls = calls;
+        Duration timeout = callTimeoutOfReading(calls);
+        // The topics are described after the listing, together with that of the group coordinators.
+        this.leaders =
+                new AdminCalls(calls.admin(), timeout).within(timeLeft(calls)).leaders(List.of());
+        leaders.includeAuthorizedOperations();
+        leaders.describeWithNextTopics(topics);
+        var builder = new ConsumerGroups.Builder(
+                new ReaderSearch(topics, leaders, traits::put), FeatureContext.withDefaults(calls.admin()));
+        this.allGroups = withLimitsOf(calls, builder).observe();
+    }
+
+    /** Reads all groups, with their partitions in these topics only. The caller must have described the topics. */
+    public static GroupStandings observe(AdminCalls calls, Collection<String> topics) {
+        return new GroupStandings(calls, Set.copyOf(topics));
+    }
+
+    public Observed<Map<String, ConsumerGroup>> groups() {
+        return allGroups;
+    }
 
     /**
      * Returns the standings by topic and then by group id, with an entry for every given topic. A group reads a topic if it has a commit in
@@ -44,24 +73,32 @@ public final class GroupStandings {
         if (topics.isEmpty()) {
             return Observed.present(Map.of());
         }
-        Observed<Map<String, ConsumerGroup>> groups = observeGroups(calls, topics);
-        return Observed.of(of(calls, topics, groups.orElse(Map.of()).values()), gapsThatMayHideReaders(groups));
+        GroupStandings observed = observe(calls, topics);
+        return Observed.of(
+                observed.of(topics, observed.groups().orElse(Map.of()).values()),
+                gapsThatMayHideReaders(observed.groups()));
     }
 
-    public static Observed<Map<String, ConsumerGroup>> observeGroups(AdminCalls calls, Collection<String> topics) {
-        return observerOfReaders(calls, topics).observe();
-    }
-
-    /** Kafka cannot look up groups by topic, so the members and commits of all groups are read. Only readers get their lag. The overall limit of the calls holds, and one call gets a quarter of it, so that a frozen broker leaves time for the groups of the others. */
+    /** Kafka cannot look up groups by topic, so the members and commits of all groups are read. Only readers get their lag, in all topics. */
     public static ConsumerGroups observerOfReaders(AdminCalls calls, Collection<String> topics) {
-        Duration left = Collections.max(List.of(calls.timeLeft(), Duration.ofMillis(1)));
-        return ConsumerGroups.builder(calls.admin())
-                .callTimeout(Collections.min(
-                        List.of(calls.callTimeout(), left.dividedBy(4).plusMillis(1))))
-                .observeTimeout(left)
+        return withLimitsOf(calls, ConsumerGroups.builder(calls.admin()).lagOfReaders(Set.copyOf(topics)));
+    }
+
+    private static ConsumerGroups withLimitsOf(AdminCalls calls, ConsumerGroups.Builder builder) {
+        return builder.callTimeout(callTimeoutOfReading(calls))
+                .observeTimeout(timeLeft(calls))
                 .everyType()
-                .lagOfReaders(Set.copyOf(topics))
                 .build();
+    }
+
+    /** One call gets a quarter of the overall limit, so that a frozen broker leaves time for the groups of the others. */
+    private static Duration callTimeoutOfReading(AdminCalls calls) {
+        return Collections.min(
+                List.of(calls.callTimeout(), timeLeft(calls).dividedBy(4).plusMillis(1)));
+    }
+
+    private static Duration timeLeft(AdminCalls calls) {
+        return Collections.max(List.of(calls.timeLeft(), Duration.ofMillis(1)));
     }
 
     /** Drops the gaps about hidden or unreadable topics: the caller has described its own topics, so these gaps concern others. */
@@ -76,9 +113,9 @@ public final class GroupStandings {
                 || group.assignedTopics().orElse(Set.of()).contains(topic);
     }
 
-    /** Like {@link #read}, for a caller that has the groups from {@link #observeGroups}. Sends no request unless a reader is stopped. */
-    public static Map<String, SortedMap<String, GroupStanding>> of(
-            AdminCalls calls, Collection<String> topics, Collection<ConsumerGroup> groups) {
+    /** Like {@link #read}, for some of the observed topics and groups. It sends requests only for Streams groups and to brokers before 3.8. */
+    public Map<String, SortedMap<String, GroupStanding>> of(
+            Collection<String> topics, Collection<ConsumerGroup> groups) {
         Map<String, SortedMap<String, GroupStanding>> standings = new TreeMap<>();
         topics.forEach(topic -> standings.put(topic, new TreeMap<>()));
         Map<String, Set<String>> topicsByGroup = new TreeMap<>();
@@ -95,13 +132,7 @@ public final class GroupStandings {
         List<ConsumerGroup> stopped = readers.stream()
                 .filter(group -> !isOfType(group, "SHARE") && isStopped(group))
                 .toList();
-        Map<String, GroupStanding> ofStopped = readStandingsOfStoppedGroups(calls, stopped);
-        Set<String> deniedTopics = stopped.isEmpty()
-                ? Set.of()
-                : namesWithoutRead(calls.topics()
-                        .readAuthorizedOperations(stopped.stream()
-                                .flatMap(group -> topicsByGroup.getOrDefault(group.groupId(), Set.of()).stream())
-                                .collect(Collectors.toSet())));
+        Map<String, GroupStanding> ofStopped = readStandingsOfStoppedGroups(stopped);
         for (ConsumerGroup group : readers) {
             GroupStanding standing = ofStopped.getOrDefault(
                     group.groupId(), isOfType(group, "SHARE") ? GroupStanding.SHARE_GROUP : GroupStanding.MEMBERS);
@@ -109,7 +140,7 @@ public final class GroupStandings {
                 requireNonNull(standings.get(topic))
                         .put(
                                 group.groupId(),
-                                standing.canBeMoved() && deniedTopics.contains(topic)
+                                standing.canBeMoved() && lacksRead(leaders.authorizedOperations(topic))
                                         ? GroupStanding.NO_READ_ON_TOPIC
                                         : standing);
             }
@@ -132,9 +163,21 @@ public final class GroupStandings {
      * A commit for an unknown group creates a classic group without a protocol type, whichever protocol its consumer is set to. The first
      * member gives the group a protocol type or another group type, which it keeps when it is empty again.
      */
-    private static Map<String, GroupStanding> readStandingsOfStoppedGroups(
-            AdminCalls calls, List<ConsumerGroup> groups) {
+    private Map<String, GroupStanding> readStandingsOfStoppedGroups(List<ConsumerGroup> stopped) {
         Map<String, GroupStanding> standings = new TreeMap<>();
+        List<ConsumerGroup> groups = new ArrayList<>();
+        for (ConsumerGroup group : stopped) {
+            GroupCalls.Traits known = traits.get(group.groupId());
+            if (known == null) {
+                groups.add(group);
+            } else if (lacksRead(known.authorizedOperations())) {
+                standings.put(group.groupId(), GroupStanding.NO_READ_ON_GROUP);
+            } else {
+                standings.put(
+                        group.groupId(),
+                        known.lacksProtocolType() ? GroupStanding.NEVER_HAD_MEMBERS : GroupStanding.STOPPED);
+            }
+        }
         if (groups.isEmpty()) {
             return standings;
         }
@@ -168,11 +211,15 @@ public final class GroupStandings {
     public static Set<String> namesWithoutRead(Replies<String, Set<AclOperation>> replies) {
         Set<String> denied = new HashSet<>();
         replies.observed(Subject.Other::new).orElse(Map.of()).forEach((name, allowed) -> {
-            // A principal that could ask has DESCRIBE, so an empty set means that the cluster does not report it.
-            if (!allowed.isEmpty() && !allowed.contains(AclOperation.READ) && !allowed.contains(AclOperation.ALL)) {
+            if (lacksRead(allowed)) {
                 denied.add(name);
             }
         });
         return denied;
+    }
+
+    /** A principal that could ask has DESCRIBE, so an empty set means that the cluster does not report what is allowed. */
+    private static boolean lacksRead(Set<AclOperation> allowed) {
+        return !allowed.isEmpty() && !allowed.contains(AclOperation.READ) && !allowed.contains(AclOperation.ALL);
     }
 }

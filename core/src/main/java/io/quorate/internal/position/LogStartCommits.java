@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Reply;
@@ -18,6 +19,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaException;
@@ -51,18 +54,29 @@ public final class LogStartCommits {
 
     /** Returns a result for each given group, in the order of their ids. Sends no request if no group has a partition. */
     public List<LogStartCommit> commit(Map<String, ? extends Collection<TopicPartition>> partitionsByGroup) {
+        return commit(partitionsByGroup, calls.leaders(List.of()));
+    }
+
+    /** Like the method above, for a caller that has just used {@code leaders} for these partitions. Only the first attempt relies on them. */
+    public List<LogStartCommit> commit(
+            Map<String, ? extends Collection<TopicPartition>> partitionsByGroup, LeaderCalls leaders) {
+        Iterator<LeaderCalls> leadersOfAttempts =
+                Stream.iterate(leaders, _ -> calls.leaders(List.of())).iterator();
         List<Progress> groups = new TreeMap<>(partitionsByGroup)
                 .entrySet().stream()
                         .map(group -> new Progress(group.getKey(), group.getValue()))
                         .toList();
         var _ = Poller.every(PAUSE, time)
                 .timeout(Collections.min(List.of(METADATA_DELAY, calls.callTimeout(), calls.timeLeft())))
-                .until("committing log start offsets", () -> attempt(groups), Boolean::booleanValue);
+                .until(
+                        "committing log start offsets",
+                        () -> attempt(groups, leadersOfAttempts.next()),
+                        Boolean::booleanValue);
         return groups.stream().map(Progress::toCommit).toList();
     }
 
     /** Returns whether nothing is left to try. Each attempt reads the commits again, which also settles a write that got no response. */
-    private boolean attempt(List<Progress> all) {
+    private boolean attempt(List<Progress> all, LeaderCalls leaders) {
         Map<String, Progress> groups = all.stream()
                 .filter(Progress::isWorthAnAttempt)
                 .collect(Collectors.toMap(group -> group.id, Function.identity()));
@@ -78,23 +92,27 @@ public final class LogStartCommits {
                         .ifPresentOrElse(
                                 requireNonNull(groups.get(id))::failToRead, () -> commits.put(id, reply.get())));
         Set<TopicPartition> open = new HashSet<>();
-        Set<TopicPartition> withCommit = new HashSet<>();
+        commits.keySet().forEach(id -> open.addAll(requireNonNull(groups.get(id)).open));
+        leaders.describeWithNextTopics(Set.of(GroupCalls.OFFSETS_TOPIC));
+        Map<TopicPartition, Reply<Long>> starts = new HashMap<>();
+        leaders.listOffsets(OffsetQuery.START, open).forEach(starts::put);
+        // The end matters only for a commit that is not already known to be before the start.
+        Set<TopicPartition> needingEnd = new HashSet<>();
         commits.forEach((id, ofGroup) -> requireNonNull(groups.get(id)).open.forEach(partition -> {
-            open.add(partition);
-            if (ofGroup.get(partition) != null) {
-                withCommit.add(partition);
+            OffsetAndMetadata commit = ofGroup.get(partition);
+            Reply<Long> start = requireNonNull(starts.get(partition));
+            if (commit != null && start.error().isEmpty() && commit.offset() >= start.get()) {
+                needingEnd.add(partition);
             }
         }));
-        LeaderCalls leaders = calls.leaders(List.of());
-        Map<TopicPartition, Reply<Long>> starts = new HashMap<>();
         Map<TopicPartition, Reply<Long>> ends = new HashMap<>();
-        leaders.listOffsets(OffsetQuery.START, open).forEach(starts::put);
-        leaders.listOffsets(OffsetQuery.END, withCommit).forEach(ends::put);
+        leaders.listOffsets(OffsetQuery.END, needingEnd).forEach(ends::put);
+
         Map<String, Map<TopicPartition, OffsetAndMetadata>> writes = new HashMap<>();
         commits.forEach(
                 (id, ofGroup) -> writes.put(id, requireNonNull(groups.get(id)).chooseWrites(ofGroup, starts, ends)));
         writes.values().removeIf(Map::isEmpty);
-        Map<String, KafkaException> failures = calls.groups().commit(writes);
+        Map<String, KafkaException> failures = calls.groups().commit(writes, leaders);
         writes.forEach((id, offsets) -> requireNonNull(groups.get(id)).recordWrite(offsets, failures.get(id)));
         return all.stream().noneMatch(Progress::isWorthAnAttempt);
     }

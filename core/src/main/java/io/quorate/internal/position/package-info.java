@@ -6,7 +6,7 @@
  *
  * <ul>
  *   <li>{@link io.quorate.internal.position.GroupStandings#read} says, before a change, which visible groups read some topics, and whether
- *       each can be moved.
+ *       each can be moved. An instance holds one reading, for a plan that also needs the groups themselves.
  *   <li>{@link io.quorate.internal.position.LogStartCommits#commit} gives groups, after the change, the log start of the partitions in which
  *       they have no valid commit. It returns a {@link io.quorate.internal.position.LogStartCommit} for each group.
  * </ul>

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.position.LogStartCommit;
 import io.quorate.internal.position.LogStartCommits;
@@ -95,7 +96,7 @@ final class DeletionMoveRun {
     }
 
     /** Moves the commits in the partitions of the given log start offsets. Returns no result if there is nothing to say about any group. */
-    List<OperationResult> moveTo(Map<TopicPartition, Long> starts) {
+    List<OperationResult> moveTo(Map<TopicPartition, Long> starts, LeaderCalls leaders) {
         Map<String, List<AffectedGroup>> byGroup = moves.stream()
                 .filter(move -> starts.containsKey(move.partition()))
                 .collect(Collectors.groupingBy(AffectedGroup::groupId));
@@ -104,7 +105,7 @@ final class DeletionMoveRun {
                 id, ofGroup.stream().map(AffectedGroup::partition).toList()));
         List<OperationResult> results = new ArrayList<>();
         Map<AffectedGroup, Long> pastStart = new LinkedHashMap<>();
-        for (LogStartCommit commit : new LogStartCommits(calls, time).commit(partitions)) {
+        for (LogStartCommit commit : new LogStartCommits(calls, time).commit(partitions, leaders)) {
             List<AffectedGroup> ofGroup = requireNonNull(byGroup.get(commit.groupId()));
             if (hasStartedHarmlessly(commit, ofGroup)) {
                 ofGroup.forEach(move -> left.put(move, "it has members"));

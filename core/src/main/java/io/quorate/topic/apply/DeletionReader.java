@@ -46,8 +46,6 @@ final class DeletionReader {
     /** The offset that means "delete everything", as in {@code kafka-delete-records.sh}. It is replaced by the last stable offset. */
     private static final long ALL = -1;
 
-    private static final String SHARE_GROUP_STATE = "__share_group_state";
-
     private final AdminCalls calls;
     private final ClusterState state;
     private final List<Topic> topics = new ArrayList<>();
@@ -58,15 +56,23 @@ final class DeletionReader {
 
     /** For deleting records, which Kafka refuses for a topic that is only compacted. */
     DeletionReader(AdminCalls calls, Set<String> names) {
-        this(calls, names, DeletionRules::compactionObjection);
+        this(calls, names, new TopicLookup(calls).readWithoutFeatures(names), DeletionRules::compactionObjection);
     }
 
     /**
      * Describes the topics. One that is internal, missing or unreadable, or for which {@code objection} gives a reason, becomes a problem.
      */
     DeletionReader(AdminCalls calls, Set<String> names, BiFunction<ClusterState, String, Optional<Reason>> objection) {
+        this(calls, names, new TopicLookup(calls).readByName(names), objection);
+    }
+
+    private DeletionReader(
+            AdminCalls calls,
+            Set<String> names,
+            ClusterState state,
+            BiFunction<ClusterState, String, Optional<Reason>> objection) {
         this.calls = calls;
-        this.state = new TopicLookup(calls).readByName(names);
+        this.state = state;
         MissingTopics missing = new MissingTopics(calls);
         for (String name : new TreeSet<>(names)) {
             DeletionRules.objection(state, name, missing::problem)
@@ -174,7 +180,8 @@ final class DeletionReader {
                         (partition, end) ->
                                 cuts.add(new Cut(partition, end, Objects.requireNonNull(starts.get(partition)), end))));
         Map<TopicPartition, Long> highestTimestamps = readHighestTimestamps(cuts, gaps);
-        Observed<Map<String, ConsumerGroup>> groups = topics.isEmpty() ? Observed.present(Map.of()) : readGroups();
+        Observed<Map<String, ConsumerGroup>> groups =
+                topics.isEmpty() ? Observed.present(Map.of()) : readGroups().groups();
         Observed<List<AffectedGroup>> affected = DeletionRules.affected(cuts, groups);
         gaps.addAll(affected.gaps());
         List<AffectedGroup> groupsWithUnreadRecords = affected.orElse(List.of()).stream()
@@ -266,19 +273,23 @@ final class DeletionReader {
             DeletionRules.objection(cut, Objects.requireNonNull(lastStableOffsets.get(partition)))
                     .ifPresentOrElse(problems::add, () -> cuts.add(cut));
         });
-        Observed<Map<String, ConsumerGroup>> groups = cuts.isEmpty() ? Observed.present(Map.of()) : readGroups();
+        Optional<GroupStandings> readers = cuts.isEmpty() ? Optional.empty() : Optional.of(readGroups());
+        Observed<Map<String, ConsumerGroup>> groups =
+                readers.map(GroupStandings::groups).orElse(Observed.present(Map.of()));
         Observed<List<AffectedGroup>> affected = DeletionRules.affected(
                 cuts, groups, countWritesSincePlan(groups.orElse(Map.of()).values()));
         return plan(cuts, affected)
                 .withMoves(new DeletionMoves(
                         DeletionMoves.Choice.STOPPED,
-                        readStandings(affected.orElse(List.of()), groups.orElse(Map.of()))))
+                        readers.map(found -> readStandings(affected.orElse(List.of()), found))
+                                .orElse(Map.of())))
                 .withMarks(new DeletionLogMarks(leaderEpochs, Map.of()));
     }
 
     /** Returns the standings that {@link DeletionMoves} keeps. A stopped group without a commit has no position to lose. */
-    private Map<List<Object>, GroupStanding> readStandings(
-            List<AffectedGroup> affected, Map<String, ConsumerGroup> groups) {
+    private static Map<List<Object>, GroupStanding> readStandings(
+            List<AffectedGroup> affected, GroupStandings readers) {
+        Map<String, ConsumerGroup> groups = readers.groups().orElse(Map.of());
         List<AffectedGroup> withPosition = affected.stream()
                 .filter(group -> group.needsMove()
                         || Objects.requireNonNull(groups.get(group.groupId()))
@@ -286,8 +297,7 @@ final class DeletionReader {
                                         .orElse(1)
                                 > 0)
                 .toList();
-        var byTopic = GroupStandings.of(
-                calls,
+        var byTopic = readers.of(
                 withPosition.stream().map(group -> group.partition().topic()).collect(Collectors.toSet()),
                 withPosition.stream()
                         .map(AffectedGroup::groupId)
@@ -319,19 +329,8 @@ final class DeletionReader {
         return written;
     }
 
-    /** Leaves out the gaps for an outage of other topics, which would otherwise void every plan in a cluster with a share group. */
-    private Observed<Map<String, ConsumerGroup>> readGroups() {
-        Set<String> names = topics.stream().map(Topic::name).collect(Collectors.toSet());
-        Observed<Map<String, ConsumerGroup>> groups = GroupStandings.observeGroups(calls, names);
-        Set<Gap> unrelated =
-                DeletionRules.shareGapsOfOtherTopics(groups.orElse(Map.of()).values(), names);
-        // A share coordinator that is offline can hide an offset in any topic.
-        if (unrelated.isEmpty() || !leaders.offlinePartitions(SHARE_GROUP_STATE).isEmpty()) {
-            return groups;
-        }
-        return Observed.of(
-                groups.orElse(Map.of()),
-                groups.gaps().stream().filter(gap -> !unrelated.contains(gap)).toList());
+    private GroupStandings readGroups() {
+        return GroupStandings.observe(calls, topics.stream().map(Topic::name).toList());
     }
 
     private RecordDeletionPlan plan(List<Cut> cuts, Observed<List<AffectedGroup>> affected) {

@@ -24,7 +24,6 @@ import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -160,21 +159,6 @@ final class DeletionRules {
         return unread > 0 || needsMove
                 ? Optional.of(new AffectedGroup(group.groupId(), cut.partition(), commit, unread, needsMove))
                 : Optional.empty();
-    }
-
-    /** Returns the gaps that hide start offsets of share groups, but none in the given topics. */
-    static Set<Gap> shareGapsOfOtherTopics(Collection<ConsumerGroup> groups, Set<String> topics) {
-        Set<Gap> inTopics = new HashSet<>();
-        Set<Gap> elsewhere = new HashSet<>();
-        groups.stream()
-                .filter(DeletionRules::isShare)
-                .forEach(group -> group.partitions().orElse(Map.of()).forEach((partition, position) -> {
-                    if (position.commit().isEmpty() && position.lag() instanceof PartitionLag.EndUnknown hidden) {
-                        (topics.contains(partition.topic()) ? inTopics : elsewhere).add(hidden.gap());
-                    }
-                }));
-        elsewhere.removeAll(inTopics);
-        return elsewhere;
     }
 
     static boolean isShare(ConsumerGroup group) {

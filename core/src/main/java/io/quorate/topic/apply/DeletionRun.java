@@ -6,6 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Recheck;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -46,10 +48,14 @@ final class DeletionRun {
     /** Why the request must not be sent again, for each partition that is no longer the planned one. It may have been repeated before. */
     private final Map<TopicPartition, Reason> notRepeated = new HashMap<>();
 
+    /** The leaders as they were described for the latest write, or after it if it has failed. */
+    private LeaderCalls leaders;
+
     DeletionRun(AdminCalls calls, Time time, RecordDeletionPlan plan) {
         this.time = time;
         this.calls = calls;
         this.plan = plan;
+        this.leaders = calls.leaders(List.of());
     }
 
     /** The result of a deletion that has changed nothing, with the refusal as its only step. */
@@ -71,7 +77,7 @@ final class DeletionRun {
             return refused(plan, obstacles);
         }
         Map<TopicPartition, Long> starts = deleteRecords();
-        steps.addAll(moves.moveTo(starts));
+        steps.addAll(moves.moveTo(starts, leaders));
         for (Gap gap : plan.groups().gaps()) {
             steps.add(new ChangeResult(
                     gap.subject(),
@@ -108,7 +114,7 @@ final class DeletionRun {
                 }
             });
         }
-        LeaderCalls leaders = calls.leaders(List.of());
+        leaders = calls.leaders(List.of());
         Map<TopicPartition, Integer> epochs = leaders.listOffsets(
                         OffsetQuery.END,
                         ofPlannedTopics,
@@ -130,11 +136,12 @@ final class DeletionRun {
         Map<TopicPartition, Long> offsets = plan.offsets();
         Map<TopicPartition, KafkaException> failures = AdminCalls.writeAndRecheck(
                 offsets.keySet(),
-                some -> calls.leaders(List.of())
-                        .deleteRecords(some.stream()
-                                .collect(
-                                        Collectors.toMap(one -> one, one -> Objects.requireNonNull(offsets.get(one))))),
+                some -> deleteRecordsBefore(some.stream()
+                        .collect(Collectors.toMap(one -> one, one -> Objects.requireNonNull(offsets.get(one))))),
                 this::recheckBeforeRepeating);
+        if (!failures.isEmpty()) {
+            leaders = calls.leaders(List.of());
+        }
         Observed<Map<TopicPartition, Long>> starts = readLogStarts(plan.cuts());
 
         Map<TopicPartition, Long> reached = new HashMap<>();
@@ -165,6 +172,14 @@ final class DeletionRun {
         return reached;
     }
 
+    private Map<TopicPartition, KafkaException> deleteRecordsBefore(Map<TopicPartition, Long> offsets) {
+        leaders = calls.leaders(List.of());
+        if (plan.groups().orElse(List.of()).stream().anyMatch(plan.moves()::isMoved)) {
+            leaders.describeWithNextTopics(Set.of(GroupCalls.OFFSETS_TOPIC));
+        }
+        return leaders.deleteRecords(offsets);
+    }
+
     private ChangeResult failedStep(Cut cut, long start, KafkaException error) {
         Reason problem = AdminErrors.problem(new Subject.Partition(cut.partition()), error);
         Reason objection = notRepeated.get(cut.partition());
@@ -190,8 +205,7 @@ final class DeletionRun {
     }
 
     private Observed<Map<TopicPartition, Long>> readLogStarts(List<Cut> cuts) {
-        return calls.leaders(List.of())
-                .listOffsets(
+        return leaders.listOffsets(
                         OffsetQuery.START, cuts.stream().map(Cut::partition).toList())
                 .observed(Subject.Partition::new);
     }

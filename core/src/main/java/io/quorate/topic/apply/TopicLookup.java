@@ -151,11 +151,17 @@ final class TopicLookup {
      * topics, which shows whether another broker already knows the topic.
      */
     ClusterState readByName(Set<String> names, Set<String> configKeys) {
-        ClusterObserver.Builder observer = observer(Section.TOPIC_CONFIGS, Section.FEATURES)
-                .withoutVisibilityCheck()
-                .topics(names::contains)
-                .topicsByName(names)
-                .topicConfigKeys(configKeys);
+        return readByName(
+                names, observer(Section.TOPIC_CONFIGS, Section.FEATURES).topicConfigKeys(configKeys));
+    }
+
+    /** Like {@link #readByName(Set)}, for a caller to which the brokers' release does not matter. */
+    ClusterState readWithoutFeatures(Set<String> names) {
+        return readByName(names, observer(Section.TOPIC_CONFIGS));
+    }
+
+    private static ClusterState readByName(Set<String> names, ClusterObserver.Builder observer) {
+        observer.withoutVisibilityCheck().topics(names::contains).topicsByName(names);
         ClusterObserver withListing = observer.build();
         ClusterState state = observer.withoutListing().build().observe();
         return Stream.of(state.topics(), state.topicConfigs())

@@ -216,10 +216,11 @@ final class TopicReads {
             streamsReaders(names)
                     .ifPresent(readers -> names.forEach(topic -> warnings.put(topic, readers.describeGrowth(topic))));
         } else {
-            Observed<Map<String, ConsumerGroup>> groups = GroupStandings.observeGroups(calls, names);
+            GroupStandings observed = GroupStandings.observe(calls, names);
+            Observed<Map<String, ConsumerGroup>> groups = observed.groups();
             TopicReaders readers = new TopicReaders(groups, TopicReaders.topics(calls));
             List<Gap> gaps = GroupStandings.gapsThatMayHideReaders(groups);
-            GroupStandings.of(calls, names, groups.orElse(Map.of()).values())
+            observed.of(names, groups.orElse(Map.of()).values())
                     .forEach((topic, standings) -> warnings.put(
                             topic, GrowthGroups.addStandings(readers.describeGrowth(topic), topic, standings, gaps)));
         }

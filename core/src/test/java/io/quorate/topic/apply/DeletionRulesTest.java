@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Clusters;
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.ConsumerGroup;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -76,24 +74,6 @@ class DeletionRulesTest {
                 .singleElement()
                 .asString()
                 .contains("recreated");
-    }
-
-    @Test
-    void anOutageThatHidesOffsetsOfAShareGroupConcernsOnlyItsTopics() {
-        Gap outage = Clusters.gap("some offsets of share group workers");
-        GroupPartition hidden = new GroupPartition(Optional.empty(), new PartitionLag.EndUnknown(outage));
-        List<ConsumerGroup> groups = List.of(new ConsumerGroup(
-                "workers",
-                GroupType.SHARE,
-                GroupPhase.EMPTY,
-                OptionalInt.of(0),
-                Observed.of(Map.of(ORDERS, hidden, new TopicPartition("jobs", 0), hidden), List.of(outage)),
-                Optional.empty()));
-
-        assertThat(DeletionRules.shareGapsOfOtherTopics(groups, Set.of("audit")))
-                .containsExactly(outage);
-        assertThat(DeletionRules.shareGapsOfOtherTopics(groups, Set.of("orders")))
-                .isEmpty();
     }
 
     @Test

@@ -20,7 +20,6 @@ import io.quorate.internal.poll.BackgroundRead;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
-import io.quorate.problem.Subject;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -140,26 +139,11 @@ public final class ClusterExport {
         Observed<Map<String, GroupBackup>> missed =
                 observeGroupsIntoBackup(state, missedIds::contains).groups();
         groups.putAll(missed.orElse(Map.of()));
-        for (Gap gap : missed.gaps()) {
+        gaps.addAll(missed.gaps());
 
-            // A short-lived group that is already deleted leaves nothing to save. One that has changed its type still
-            // has offsets.
-            if (gap.category() == Gap.Category.VANISHED
-                    && gap.subject() instanceof Subject.Group(String id)
-                    && missedIds.contains(id)
-                    && !hasOffsets(groups.get(id))) {
-                groups.remove(id);
-            } else {
-                gaps.add(gap);
-            }
-        }
         return backup.toBuilder()
                 .groups(Observed.of(groups, gaps.stream().distinct().toList()))
                 .build();
-    }
-
-    private static boolean hasOffsets(@Nullable GroupBackup group) {
-        return group != null && !group.offsets().orElse(Map.of()).isEmpty();
     }
 
     private Observed<Map<String, GroupBackup>> withRecordTimes(
