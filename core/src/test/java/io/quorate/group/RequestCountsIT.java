@@ -94,7 +94,7 @@ class RequestCountsIT {
         });
 
         assertThat(committed(cluster, topic)).containsEntry(partition, 4L);
-        assertThat(cost.requests()).isEqualTo(47);
+        assertThat(cost.requests()).isEqualTo(45);
     }
 
     @Test

@@ -11,10 +11,10 @@ import org.apache.kafka.clients.admin.Admin;
  * How many responses a client has had from each broker, by its metrics. {@link LeaderCalls} compares two counts to learn without a request
  * that a broker is alive, because {@code Admin} does not tell which broker has answered a call.
  */
-record BrokerResponses(Map<Integer, Double> countByBroker) {
+public record BrokerResponses(Map<Integer, Double> countByBroker) {
     private static final String NODE_PREFIX = "node-";
 
-    static BrokerResponses countOf(Admin admin) {
+    public static BrokerResponses countOf(Admin admin) {
         Map<Integer, Double> counts = new HashMap<>();
         admin.metrics().forEach((name, metric) -> {
             String node = name.tags().get("node-id");

@@ -72,7 +72,7 @@ public final class LeaderCalls {
     /** For each topic name, its leaders as the caller observed them or as they were described here, or the error of that description. */
     private final Map<String, Reply<TopicLeaders>> leadersByTopic = new HashMap<>();
 
-    /** For each topic that was described here, the brokers that responded to any request of the client meanwhile. */
+    /** By topic, the brokers that are known to have responded to any request of the client while the topic was described. */
     private final Map<String, Set<Integer>> respondedWhileDescribed = new HashMap<>();
 
     /** By broker id. Each broker is pinged at most once by this instance. */
@@ -200,6 +200,12 @@ public final class LeaderCalls {
     public Optional<KafkaException> describeAsFirstCall(String topic) {
         awaitAndCache(() -> calls.topics().describeAsFirstCall(List.of(topic), LeaderCalls::toTopicLeaders));
         return requireNonNull(leadersByTopic.get(topic)).error();
+    }
+
+    /** Says what the client had received just before the caller observed its topics. A leader that has responded since is not pinged. */
+    public void noteResponsesBeforeObservation(BrokerResponses before) {
+        Set<Integer> responded = BrokerResponses.countOf(calls.admin()).brokersThatRespondedSince(before);
+        leadersByTopic.keySet().forEach(name -> respondedWhileDescribed.put(name, responded));
     }
 
     /** Has these topics described together with the next ones that are needed. Describing them later would take two more requests. */

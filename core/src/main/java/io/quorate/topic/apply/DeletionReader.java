@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.BrokerResponses;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.IsolationLevel;
@@ -56,23 +58,24 @@ final class DeletionReader {
 
     /** For deleting records, which Kafka refuses for a topic that is only compacted. */
     DeletionReader(AdminCalls calls, Set<String> names) {
-        this(calls, names, new TopicLookup(calls).readWithoutFeatures(names), DeletionRules::compactionObjection);
+        this(calls, names, new TopicLookup(calls)::readWithoutFeatures, DeletionRules::compactionObjection);
     }
 
     /**
      * Describes the topics. One that is internal, missing or unreadable, or for which {@code objection} gives a reason, becomes a problem.
      */
     DeletionReader(AdminCalls calls, Set<String> names, BiFunction<ClusterState, String, Optional<Reason>> objection) {
-        this(calls, names, new TopicLookup(calls).readByName(names), objection);
+        this(calls, names, new TopicLookup(calls)::readByName, objection);
     }
 
     private DeletionReader(
             AdminCalls calls,
             Set<String> names,
-            ClusterState state,
+            Function<Set<String>, ClusterState> readTopics,
             BiFunction<ClusterState, String, Optional<Reason>> objection) {
         this.calls = calls;
-        this.state = state;
+        BrokerResponses before = BrokerResponses.countOf(calls.admin());
+        this.state = readTopics.apply(names);
         MissingTopics missing = new MissingTopics(calls);
         for (String name : new TreeSet<>(names)) {
             DeletionRules.objection(state, name, missing::problem)
@@ -81,6 +84,7 @@ final class DeletionReader {
                             problems::add, () -> topics.add(state.topic(name).orElseThrow()));
         }
         this.leaders = calls.leaders(topics);
+        leaders.noteResponsesBeforeObservation(before);
     }
 
     RecordDeletionPlan planBeforeOffsets(Map<TopicPartition, Long> offsets) {
