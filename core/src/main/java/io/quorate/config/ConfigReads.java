@@ -212,8 +212,8 @@ final class ConfigReads {
         }
     }
 
-    /** Reads the resource again, and for the cluster's defaults the brokers that answered before. */
-    ObservedConfigs readAgain(ObservedConfigs before) {
+    /** Reads the resource again, and for the cluster's defaults the brokers that answered before and are not {@code confirmed}. */
+    ObservedConfigs readAgain(ObservedConfigs before, Set<Integer> confirmed) {
         ConfigResource resource = before.resource();
         Config config = readConfig(resource);
         Map<Integer, BrokerValues> brokers = new TreeMap<>();
@@ -226,6 +226,7 @@ final class ConfigReads {
                     asked.remove(nodeId);
                 }
             });
+            asked.removeAll(confirmed);
             gaps = readBrokers(asked, brokers);
         } else if (Resources.isBrokers(resource)) {
             brokers.put(Integer.valueOf(resource.name()), BrokerValues.of(config));

@@ -21,6 +21,7 @@ import io.quorate.topic.Risk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -187,13 +188,14 @@ final class ConfigRun {
 
     private ChangeResult readBack(ConfigPlan plan, ObservedConfigs before) {
         String subject = Resources.subject(plan.resource());
+        Set<Integer> confirmedBrokers = new HashSet<>();
         // Any broker may answer for a topic or a group, and one may lag.
-        Poller.Result<List<String>> missing = Poller.every(Duration.ofMillis(100), time)
+        Poller.Result<List<String>> missing = Poller.slowingFrom(Duration.ofMillis(100), time)
                 .timeout(SEEN_WITHIN)
                 .inARow(Resources.isBrokers(plan.resource()) || Resources.isLoggers(plan.resource()) ? 1 : 2)
                 .until(
                         "the configs of " + subject,
-                        () -> unconfirmed(plan.basis().outcome(), before),
+                        () -> unconfirmed(plan.basis().outcome(), before, confirmedBrokers),
                         List::isEmpty);
         boolean wrote = !plan.basis().isDone();
         Changed changed = wrote ? Changed.ALL : Changed.NOTHING;
@@ -220,9 +222,18 @@ final class ConfigRun {
         return new ChangeResult(plan.subject(), changed, Lines.joinIndented(lines), List.of(), plan.unverified());
     }
 
-    private List<String> unconfirmed(Map<String, Optional<String>> edits, ObservedConfigs before) {
+    /** Adds the brokers that have applied every edit to {@code confirmedBrokers}, so that the next poll does not ask them again. */
+    private List<String> unconfirmed(
+            Map<String, Optional<String>> edits, ObservedConfigs before, Set<Integer> confirmedBrokers) {
         try {
-            return differences(edits, reads.readAgain(before));
+            ObservedConfigs now = reads.readAgain(before, confirmedBrokers);
+            now.brokers().forEach((nodeId, broker) -> {
+                if (edits.entrySet().stream()
+                        .allMatch(edit -> hasApplied(broker, edit.getKey(), edit.getValue(), now))) {
+                    confirmedBrokers.add(nodeId);
+                }
+            });
+            return differences(edits, now);
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (KafkaOperationException e) {
@@ -233,25 +244,33 @@ final class ConfigRun {
     /** Describes each value that does not match the edits yet, and each broker that could not be read. */
     static List<String> differences(Map<String, Optional<String>> edits, ObservedConfigs now) {
         List<String> differences = new ArrayList<>(now.notes());
-        ConfigValue.Source level = Resources.level(now.resource());
         edits.forEach((key, edit) -> {
             Optional<String> wanted = now.expected(key, edit);
             if (!Values.mayEqual(now.own(key), wanted)) {
                 differences.add(key + " is " + Values.ownText(now.own(key)));
             }
             now.brokers().forEach((nodeId, broker) -> {
-                // A broker may store a default that it cannot apply, for example more than twice its threads.
-                // So check both the stored value and, unless another level overrides it, the value in use.
-                Optional<ConfigValue> inUse = Values.of(broker.config().get(key));
-                boolean isLevelInUse = wanted.isPresent()
-                        && inUse.filter(value -> value.source() == level).isPresent();
-                if (!Values.mayEqual(broker.settings().valueFrom(level, key), wanted)
-                        || (isLevelInUse && !Values.mayEqual(inUse, wanted))) {
-                    differences.add("broker " + nodeId + " has " + key + "=" + Values.text(inUse));
+                if (!hasApplied(broker, key, edit, now)) {
+                    differences.add("broker " + nodeId + " has " + key + "="
+                            + Values.text(Values.of(broker.config().get(key))));
                 }
             });
         });
         return differences;
+    }
+
+    /**
+     * A broker may store a default that it cannot apply, for example more than twice its threads. So this checks both the stored value and,
+     * unless another level overrides it, the value in use.
+     */
+    private static boolean hasApplied(BrokerValues broker, String key, Optional<String> edit, ObservedConfigs now) {
+        ConfigValue.Source level = Resources.level(now.resource());
+        Optional<String> wanted = now.expected(key, edit);
+        Optional<ConfigValue> inUse = Values.of(broker.config().get(key));
+        boolean isLevelInUse = wanted.isPresent()
+                && inUse.filter(value -> value.source() == level).isPresent();
+        return Values.mayEqual(broker.settings().valueFrom(level, key), wanted)
+                && (!isLevelInUse || Values.mayEqual(inUse, wanted));
     }
 
     private static ChangeResult refused(ConfigPlan plan, List<Reason> problems) {

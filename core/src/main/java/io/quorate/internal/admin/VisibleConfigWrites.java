@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class VisibleConfigWrites {
     private static final Logger LOGGER = LoggerFactory.getLogger(VisibleConfigWrites.class);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
     /** The wait lasts this long only if a broker lags that far behind, or another client overwrites the value at once. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
@@ -78,7 +78,7 @@ public final class VisibleConfigWrites {
             Time time) {
         VisibleConfigWrites wait = new VisibleConfigWrites(written);
         if (!wait.pending.isEmpty()) {
-            Poller.every(POLL_INTERVAL, time)
+            Poller.slowingFrom(FIRST_PAUSE, time)
                     .timeout(MAX_WAIT)
                     .until("brokers to apply a config", () -> wait.pollPendingBrokers(read), Set::isEmpty);
         }

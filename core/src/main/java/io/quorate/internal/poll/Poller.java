@@ -54,6 +54,11 @@ public final class Poller {
         return new Poller(time, (polls, elapsed) -> interval);
     }
 
+    /** Pauses for a quarter of the time waited so far, but at least for {@code shortest}. A long wait thus costs few polls. */
+    public static Poller slowingFrom(Duration shortest, Time time) {
+        return new Poller(time, (_, elapsed) -> Collections.max(List.of(shortest, elapsed.dividedBy(4))));
+    }
+
     public static Poller withBackoff(IntervalFunction intervals, Time time) {
         return new Poller(time, (polls, elapsed) -> Duration.ofMillis(intervals.apply(polls)));
     }

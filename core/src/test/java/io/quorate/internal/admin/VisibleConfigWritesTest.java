@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.time.internal.ManualTime;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,28 @@ class VisibleConfigWritesTest {
                         change(CORDONED, "*", OpType.SET),
                         (broker, millis) -> millis < 9_000 ? NOTHING : dynamic(CORDONED, "*")))
                 .isEmpty();
-        assertThat(time.now()).isEqualTo(Instant.ofEpochSecond(9));
+        assertThat(time.now()).isBetween(Instant.ofEpochSecond(9), Instant.ofEpochSecond(10));
+    }
+
+    @Test
+    void aLaggingBrokerIsAskedLessAndLessOftenAndTheOthersOnce() {
+        List<String> asked = new ArrayList<>();
+
+        var warnings = await(change(RATE, "1000", OpType.SET), (broker, _) -> {
+            asked.add(broker);
+            return broker.equals("1") ? dynamic(RATE, "1000") : NOTHING;
+        });
+
+        assertThat(warnings).hasSize(1);
+        assertThat(asked).containsOnlyOnce("1").hasSizeLessThan(30);
+    }
+
+    @Test
+    void aShortLagIsNoticedSoon() {
+        assertThat(await(
+                        change(RATE, "1000", OpType.SET), (_, millis) -> millis < 50 ? NOTHING : dynamic(RATE, "1000")))
+                .isEmpty();
+        assertThat(time.now()).isEqualTo(Instant.ofEpochMilli(60));
     }
 
     @Test
