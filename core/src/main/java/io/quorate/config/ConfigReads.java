@@ -11,6 +11,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.EditEvidenceReader;
 import io.quorate.internal.admin.MissingTopics;
+import io.quorate.internal.admin.OnlineBrokerConfigs;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.risk.InheritedChange;
@@ -242,10 +243,9 @@ final class ConfigReads {
     }
 
     private List<Gap> readBrokers(Set<Integer> nodeIds, Map<Integer, BrokerValues> into) {
-        return calls.configs()
-                .describeBrokersWithSynonyms(nodeIds)
-                .forEachValueCollectingGaps(
-                        ConfigReads::brokerSubject, (nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
+        var read = new OnlineBrokerConfigs(calls).observe(nodeIds, config -> config, ConfigReads::brokerSubject);
+        read.orElse(Map.of()).forEach((nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
+        return read.gaps();
     }
 
     private static Subject brokerSubject(int nodeId) {

@@ -4,6 +4,7 @@ package io.quorate.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
 import io.quorate.availability.Foretold;
 import io.quorate.availability.QuorumImpact;
 import io.quorate.availability.RestartSafety;
@@ -14,15 +15,28 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Configs;
+import io.quorate.fixture.Requests;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.OnlineBrokerConfigs;
+import io.quorate.problem.Subject;
+import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.time.Time;
+import io.quorate.topic.Mode;
+import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicPolicy;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -34,6 +48,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three brokers of which one or two die, while their controller lives: what is seen then is not frozen. */
 @Tag("full")
@@ -154,6 +170,50 @@ class DeadBrokersIT {
         assertThat(Live.partition(state, "shared").isr()).containsExactly(2);
         assertThat(RestartSafety.check(state, Set.of(2)).reasons())
                 .contains(new UnsafeReason.PartitionOffline(new TopicPartition("shared", 0), List.of(2)));
+    }
+
+    /** The first override of a retention reads the defaults of the topic's brokers. The dead one also leads a partition. */
+    @ParameterizedTest
+    @ValueSource(strings = {"declaration", "config change"})
+    void aFirstOverrideBesideABrokerThatHasJustDiedCostsFewRequests(String way) {
+        String topic = "first-" + way.replace(' ', '-');
+        live.topic(topic, List.of(List.of(1, 3), List.of(3, 1)), Live.minIsr(1));
+        Duration retention = Duration.ofDays(60);
+        TopicPolicies policies = TopicPolicies.builder()
+                .topic(TopicPolicy.named(topic).retention(retention).build())
+                .build();
+        ConfigUpdate update =
+                ConfigUpdate.of(Configs.topic(topic)).set("retention.ms", String.valueOf(retention.toMillis()));
+        try (Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            assertThat(quorate.observe().onlineBrokers()).contains(3);
+            cluster.kill(3);
+            long before = Requests.sentBy(quorate.admin());
+
+            OperationResult result = way.equals("declaration")
+                    ? quorate.topics().apply(policies, Mode.RECONCILE_SAFE)
+                    : quorate.configs().apply(quorate.configs().plan(update));
+
+            assertThat(result.isSuccess()).as(result.describe()).isTrue();
+            assertThat(Requests.sentBy(quorate.admin()) - before).isBetween(1L, 50L);
+        }
+    }
+
+    /** The broker goes on when the reader looks for it, which it does only after its short first attempt has failed. */
+    @Test
+    void theConfigsOfABrokerThatIsOnlySlowAreRead() {
+        Admin resuming = (Admin) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Admin.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("describeCluster")) {
+                        cluster.resume(3);
+                    }
+                    return method.invoke(live.admin(), arguments);
+                });
+        cluster.pause(3);
+
+        var read = new OnlineBrokerConfigs(new AdminCalls(resuming, Live.LONG_ENOUGH))
+                .observe(List.of(1, 2, 3), config -> config, Subject.Broker::new);
+
+        assertThat(read.orElse(Map.of())).containsOnlyKeys(1, 2, 3);
     }
 
     @Test

@@ -81,14 +81,14 @@ public final class ConfigCalls {
      */
     public <K, T> Replies<K, T> describe(
             Collection<K> keys, Function<K, ConfigResource> resource, BiFunction<K, Config, T> convert) {
-        return describe(keys, resource, convert, DescribeConfigsOptions::new);
+        return calls.read(keys, describeCall(keys, resource, convert, DescribeConfigsOptions::new));
     }
 
     public Reply<Config> describe(ConfigResource resource) {
         return describe(List.of(resource), key -> key, (key, config) -> config).only();
     }
 
-    private <K, T> Replies<K, T> describe(
+    private <K, T> Call<K, T> describeCall(
             Collection<K> keys,
             Function<K, ConfigResource> resource,
             BiFunction<K, Config, T> convert,
@@ -98,29 +98,27 @@ public final class ConfigCalls {
         Map<ConfigTypeSupport, Optional<KafkaException>> unsupportedErrors = new HashMap<>();
         // Other resources are shared only with a read of the same keys, because one of them can fail a whole request.
         boolean areTopics = keys.stream().allMatch(key -> resource.apply(key).type() == ConfigResource.Type.TOPIC);
-        return calls.read(
-                keys,
-                new Call<K, T>("DescribeConfigs", (batch, timeoutMs) -> {
-                            var futures = admin.describeConfigs(
-                                            batch.stream().map(resource).toList(),
-                                            options.get().timeoutMs(timeoutMs))
-                                    .values();
-                            return key -> requireNonNull(futures.get(resource.apply(key)))
-                                    .thenApply(config -> convert.apply(key, config));
-                        })
-                        .withPrecheck(batch -> key -> Optional.ofNullable(ConfigTypeSupport.BY_TYPE_NAME.get(
-                                        resource.apply(key).type().name()))
-                                .flatMap(support -> unsupportedErrors.computeIfAbsent(
-                                        support, _ -> support.errorIfUnsupported(calls.withoutRetries()))))
-                        .sharedAs(areTopics ? ConfigResource.Type.TOPIC : List.copyOf(keys), resource, convert, options)
-                        .readsZooKeeper(
-                                key -> resource.apply(key).type() == ConfigResource.Type.TOPIC,
-                                (client, batch) -> client.describeConfigs(
-                                                batch.stream().map(resource).toList())
-                                        .all())
-                        .translatingErrors(
-                                (key, error) -> AdminErrors.translateDescribeConfigsError(resource.apply(key), error))
-                        .needsAcl(key -> requiredAcl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key))));
+        return new Call<K, T>("DescribeConfigs", (batch, timeoutMs) -> {
+                    var futures = admin.describeConfigs(
+                                    batch.stream().map(resource).toList(),
+                                    options.get().timeoutMs(timeoutMs))
+                            .values();
+                    return key -> requireNonNull(futures.get(resource.apply(key)))
+                            .thenApply(config -> convert.apply(key, config));
+                })
+                .withPrecheck(batch -> key -> Optional.ofNullable(ConfigTypeSupport.BY_TYPE_NAME.get(
+                                resource.apply(key).type().name()))
+                        .flatMap(support -> unsupportedErrors.computeIfAbsent(
+                                support, _ -> support.errorIfUnsupported(calls.withoutRetries()))))
+                .sharedAs(areTopics ? ConfigResource.Type.TOPIC : List.copyOf(keys), resource, convert, options)
+                .readsZooKeeper(
+                        key -> resource.apply(key).type() == ConfigResource.Type.TOPIC,
+                        (client, batch) -> client.describeConfigs(
+                                        batch.stream().map(resource).toList())
+                                .all())
+                .translatingErrors(
+                        (key, error) -> AdminErrors.translateDescribeConfigsError(resource.apply(key), error))
+                .needsAcl(key -> requiredAcl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key)));
     }
 
     /**
@@ -134,12 +132,12 @@ public final class ConfigCalls {
     }
 
     public Reply<Config> describeWithSynonyms(ConfigResource resource) {
-        return describe(
-                        List.of(resource),
-                        key -> key,
-                        (key, config) -> config,
-                        () -> new DescribeConfigsOptions().includeSynonyms(true))
-                .only();
+        Call<ConfigResource, Config> call = describeCall(
+                List.of(resource),
+                key -> key,
+                (key, config) -> config,
+                () -> new DescribeConfigsOptions().includeSynonyms(true));
+        return calls.read(List.of(resource), call).only();
     }
 
     public Replies<Integer, Config> describeBrokersWithSynonyms(Collection<Integer> nodeIds) {
@@ -148,7 +146,11 @@ public final class ConfigCalls {
 
     public <T> Replies<Integer, T> describeBrokersWithSynonyms(
             Collection<Integer> nodeIds, Function<Config, T> convert) {
-        return describe(
+        return calls.read(nodeIds, describeBrokersCall(nodeIds, convert));
+    }
+
+    <T> Call<Integer, T> describeBrokersCall(Collection<Integer> nodeIds, Function<Config, T> convert) {
+        return describeCall(
                 nodeIds,
                 ConfigCalls::brokerResource,
                 new IgnoringKey<>(convert),
@@ -268,10 +270,12 @@ public final class ConfigCalls {
      * Reads the effective values of the matching keys from each online broker, and returns a copy of the state with these broker configs.
      */
     public ClusterState readBrokerValuesInto(ClusterState state, Predicate<String> isWantedKey) {
-        Replies<Integer, ConfigSet> replies =
-                describeBrokersWithSynonyms(state.onlineBrokers(), config -> valuesInUse(config, isWantedKey));
         return state.toBuilder()
-                .brokerConfigs(replies.observed(GapSubjects::brokerConfigsSubject))
+                .brokerConfigs(new OnlineBrokerConfigs(calls)
+                        .observe(
+                                state.onlineBrokers(),
+                                config -> valuesInUse(config, isWantedKey),
+                                GapSubjects::brokerConfigsSubject))
                 .build();
     }
 

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -123,20 +124,16 @@ final class LogDefaultWrites {
      */
     private Optional<KafkaException> readBrokerSettings(
             Set<ConfigResource> resources, Map<Integer, BrokerSettings> settingsByBroker) {
-        List<Integer> nodeIds;
+        Map<Integer, Reply<Config>> replies;
         try {
-            nodeIds = resources.stream().anyMatch(ConfigResource::isDefault)
-                    ? calls.cluster().describe().get().nodes().stream()
-                            .map(Node::id)
-                            .toList()
-                    : resources.stream()
-                            .map(resource -> Integer.valueOf(resource.name()))
-                            .toList();
+            replies = resources.stream().anyMatch(ConfigResource::isDefault)
+                    ? describeUnfencedBrokers()
+                    : describeNamedBrokers(resources);
         } catch (KafkaException e) {
             return Optional.of(e);
         }
         Map<Integer, KafkaException> errors = new TreeMap<>();
-        calls.configs().describeBrokersWithSynonyms(nodeIds).forEach((nodeId, reply) -> {
+        replies.forEach((nodeId, reply) -> {
             try {
                 settingsByBroker.put(nodeId, new BrokerSettings(ConfigCalls.valuesByPrecedence(reply.get())));
             } catch (KafkaException e) {
@@ -146,6 +143,21 @@ final class LogDefaultWrites {
         return errors.values().stream()
                 .findFirst()
                 .filter(_ -> settingsByBroker.isEmpty() || anyMayResetRetention(settingsByBroker));
+    }
+
+    private Map<Integer, Reply<Config>> describeUnfencedBrokers() {
+        List<Integer> nodeIds =
+                calls.cluster().describe().get().nodes().stream().map(Node::id).toList();
+        return new OnlineBrokerConfigs(calls).read(nodeIds, config -> config);
+    }
+
+    /** A named broker is waited for even if it is not listed, because it may be starting. */
+    private Map<Integer, Reply<Config>> describeNamedBrokers(Set<ConfigResource> brokers) {
+        List<Integer> nodeIds =
+                brokers.stream().map(broker -> Integer.valueOf(broker.name())).toList();
+        Map<Integer, Reply<Config>> replies = new HashMap<>();
+        calls.configs().describeBrokersWithSynonyms(nodeIds).forEach(replies::put);
+        return replies;
     }
 
     private static boolean anyMayResetRetention(Map<Integer, BrokerSettings> brokers) {

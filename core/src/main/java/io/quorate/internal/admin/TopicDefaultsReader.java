@@ -126,14 +126,12 @@ public final class TopicDefaultsReader {
         if (earlierGaps.stream().anyMatch(gap -> gap.category() == Gap.Category.DENIED)) {
             return Map.of();
         }
-        return calls.withoutRetries()
-                .within(limit)
-                .configs()
-                .describeBrokersWithSynonyms(
+        return new OnlineBrokerConfigs(calls.within(limit))
+                .observe(
                         brokers,
                         config -> new ConfigSet(InheritedConfigs.topicDefaultsWithSources(
-                                ConfigCalls.valuesInUse(config, InheritedConfigs.brokerKeys()::contains))))
-                .observed(GapSubjects::brokerConfigsSubject)
+                                ConfigCalls.valuesInUse(config, InheritedConfigs.brokerKeys()::contains))),
+                        GapSubjects::brokerConfigsSubject)
                 .orElse(Map.of());
     }
 

@@ -69,7 +69,7 @@
  * <h2>2. The remaining classes</h2>
  *
  * <p>The other {@code ...Calls} classes have the requests of one subject each. Features also share helpers, such as {@link ListingVisibility},
- * {@link OffsetQuery}, {@link EditEvidenceReader}, {@link UsableReplicas} and {@link VisibleConfigWrites}.
+ * {@link OffsetQuery}, {@link EditEvidenceReader}, {@link OnlineBrokerConfigs}, {@link UsableReplicas} and {@link VisibleConfigWrites}.
  *
  * <h2>3. What a change must not break</h2>
  *
