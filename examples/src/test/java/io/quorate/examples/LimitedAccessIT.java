@@ -28,8 +28,11 @@ import io.quorate.health.monitor.HealthEvent;
 import io.quorate.health.monitor.HealthListener;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.health.monitor.HealthSnapshot;
+import io.quorate.internal.facade.FeatureContexts;
+import io.quorate.observe.Section;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
+import io.quorate.reassignment.internal.run.AdminGateway;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.testkit.cluster.NodeSpec;
@@ -48,6 +51,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -199,6 +203,25 @@ class LimitedAccessIT {
                     .contains("Unsafe", "bank.ledger");
             assertThat(quorate.health().describe()).startsWith("UNKNOWN").contains("bank.ledger");
         }
+    }
+
+    /** A durability run reads without the log dirs before it raises the default min ISR, and with them at its end. */
+    @Test
+    void theReadsOfADurabilityRunShowAHiddenTopic() {
+        try (Admin limited = as("ops");
+                Admin unlimited = as("mover")) {
+            for (Set<Section> sections : List.<Set<Section>>of(Set.of(Section.TOPICS), EnumSet.allOf(Section.class))) {
+                assertThat(visibilityInARun(limited, sections).hiddenTopics()).contains("bank.ledger");
+                assertThat(visibilityInARun(unlimited, sections).gap()).isEmpty();
+            }
+        }
+    }
+
+    private static TopicVisibility visibilityInARun(Admin admin, Set<Section> sections) {
+        Quorate quorate = Quorate.using(admin);
+        return new AdminGateway(FeatureContexts.of(quorate), quorate.claims())
+                .observeWithVisibility(sections)
+                .topicVisibility();
     }
 
     /** Without DESCRIBE on the cluster, nothing shows that this principal sees every topic. */

@@ -114,11 +114,14 @@ final class DurabilityReadBack {
 
     private Optional<ClusterState> observe() {
         try {
-            TopicVisibility checked = visibility.orElseGet(gateway::topicVisibility);
-            visibility = Optional.of(checked);
-            return Optional.of(gateway.observe(EnumSet.allOf(Section.class), name -> true).toBuilder()
-                    .topicVisibility(checked)
-                    .build());
+            Set<Section> sections = EnumSet.allOf(Section.class);
+            ClusterState state = visibility
+                    .map(checked -> gateway.observe(sections, name -> true).toBuilder()
+                            .topicVisibility(checked)
+                            .build())
+                    .orElseGet(() -> gateway.observeWithVisibility(sections));
+            visibility = Optional.of(state.topicVisibility());
+            return Optional.of(state);
         } catch (KafkaOperationException | KafkaException e) {
             if (CallErrors.isFatal(e)) {
                 throw e;

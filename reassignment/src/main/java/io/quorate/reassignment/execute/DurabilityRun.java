@@ -50,8 +50,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,6 +93,9 @@ final class DurabilityRun {
 
     /** Why the latest reassignment has stopped, before its translation. */
     private Optional<RuntimeException> stepFailure = Optional.empty();
+
+    /** The elections that the latest reassignment has confirmed. */
+    private Set<TopicPartition> stepElections = Set.of();
 
     private volatile @Nullable SharedSession stepJournal;
     private final CompletableFuture<Void> cancellationRecorded = new CompletableFuture<>();
@@ -369,30 +374,7 @@ final class DurabilityRun {
                                 steps.stream().map(ReplicaChange.class::cast).toList())
                         .ifFinished(moves -> throwIfMovesFailed(
                                 step, runReassignment(moves, new StepMeter(group, moves.plan(), this::report))));
-            case SpreadLeaders leaders -> {
-                replicas.planReorder(leaders)
-                        .ifFinished(moves -> runReassignment(moves, event -> {
-                            if (event instanceof ReassignmentEvent.Holding holding) {
-                                reportWaiting(holding.reasons());
-                            }
-                        }));
-                awaitWindow(first);
-                if (control.requested() == null) {
-                    var receivers = new ReceiverGuard(
-                            gateway, control.time(), plan.policy().dataLossAllowedOn());
-                    List<Problem> left = new LeaderElection(
-                                    gateway, control, writes, receivers::checkElections, receivers::reasonToDelay)
-                            .run(leaders.elections());
-                    int all = leaders.elections().size();
-                    report(new DurabilityEvent.StepAdvanced(
-                            first, new StepProgress(Math.max(0, all - left.size()), all, 0, 0)));
-                    if (!left.isEmpty() && control.requested() == null) {
-                        throw new HaltException(
-                                ReplicaSteps.activity(step),
-                                left.stream().limit(10).toList());
-                    }
-                }
-            }
+            case SpreadLeaders leaders -> spreadLeaders(leaders, first);
             case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> {
                 var later = plan.steps().subList(first.number(), plan.steps().size());
                 var poll = new ClusterSteps(plan.clusterId(), gateway, writes, unverified::add).pollFor(steps, later);
@@ -401,6 +383,31 @@ final class DurabilityRun {
             }
         }
         return control.requested() == null;
+    }
+
+    /** Reorders replicas, which also elects the new preferred leaders, and elects again unless that has confirmed all elections. */
+    private void spreadLeaders(SpreadLeaders step, Position position) {
+        replicas.planReorder(step)
+                .ifFinished(moves -> runReassignment(moves, event -> {
+                    if (event instanceof ReassignmentEvent.Holding holding) {
+                        reportWaiting(holding.reasons());
+                    }
+                }));
+        awaitWindow(position);
+        if (control.requested() != null) {
+            return;
+        }
+        var receivers = new ReceiverGuard(gateway, control.time(), plan.policy().dataLossAllowedOn());
+        List<Problem> left = stepElections.containsAll(step.elections())
+                ? List.of()
+                : new LeaderElection(gateway, control, writes, receivers::checkElections, receivers::reasonToDelay)
+                        .run(step.elections());
+        int all = step.elections().size();
+        report(new DurabilityEvent.StepAdvanced(position, new StepProgress(Math.max(0, all - left.size()), all, 0, 0)));
+        if (!left.isEmpty() && control.requested() == null) {
+            throw new HaltException(
+                    ReplicaSteps.activity(step), left.stream().limit(10).toList());
+        }
     }
 
     /** Runs a reassignment in this thread. A target that is not online is waited for, or another broker takes its place. */
@@ -420,6 +427,7 @@ final class DurabilityRun {
         writes.add(result.changed());
         unverified.addAll(result.unverified());
         stepFailure = run.failure();
+        stepElections = run.confirmedElections();
         if (result.failure()
                 .filter(e -> e instanceof JournalInUseException || e instanceof ClaimException)
                 .isPresent()) {

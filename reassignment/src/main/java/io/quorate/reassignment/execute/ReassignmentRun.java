@@ -148,7 +148,7 @@ final class ReassignmentRun {
         this.online = new OnlineBrokers(context, brokers);
         this.table = table;
         this.hasAdopted = !table.adopted().isEmpty() || !takeover.logDirCopies().isEmpty();
-        this.goal = new GoalCheck(context, facts);
+        this.goal = new GoalCheck(context, facts, new HashSet<>());
         facts.addAll(takeover.facts());
     }
 
@@ -209,6 +209,11 @@ final class ReassignmentRun {
     /** Returns the failure of the ended run before its translation, so that a durability run can add its own warning. */
     Optional<RuntimeException> failure() {
         return end.failure();
+    }
+
+    /** Returns the partitions whose election the ended run has confirmed, so that a durability run need not read them again. */
+    Set<TopicPartition> confirmedElections() {
+        return goal.confirmedElections();
     }
 
     private Changed changed() {

@@ -17,6 +17,7 @@ import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
+import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.DurabilityEvent;
@@ -56,6 +57,21 @@ class DurabilityRunTest {
         assertThat(events).doesNotHaveDuplicates();
         assertThat(events).extracting(DurabilityEvent::describe).anyMatch(line -> line.contains("still has"));
         assertThat(events).extracting(DurabilityEvent::describe).anyMatch(line -> line.contains("of 3 done"));
+    }
+
+    @Test
+    void confirmsItsElectionsOnceAndChecksForHiddenTopicsWithinOtherReads() {
+        SimulatedCluster cluster =
+                new SimulatedCluster(withTopic(cluster(1, 2, 3), "orders", List.of(1), List.of(1), List.of(1)));
+        RecordedCalls calls = new RecordedCalls();
+
+        DurabilityResult result = run(cluster, calls.of(cluster), control(), plan(cluster));
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(calls.afterLast("electPreferredLeaders")).containsExactly("observe", "observeWithVisibility");
+        assertThat(calls.all())
+                .containsSequence("observeWithVisibility", "setMinIsr")
+                .doesNotContain("topicVisibility");
     }
 
     @Test
@@ -420,10 +436,15 @@ class DurabilityRunTest {
     }
 
     private DurabilityResult run(SimulatedCluster cluster, RunControl control, DurabilityPlan plan) {
+        return run(cluster, cluster, control, plan);
+    }
+
+    private DurabilityResult run(
+            SimulatedCluster cluster, ClusterGateway gateway, RunControl control, DurabilityPlan plan) {
         assertThat(plan.problems()).isEmpty();
         events.clear();
         cluster.begin();
-        return new DurabilityRun(plan, cluster.executor(control.time()), control, event -> {
+        return new DurabilityRun(plan, SimulatedCluster.executor(gateway, control.time()), control, event -> {
                     events.add(event);
                     if (event instanceof DurabilityEvent.StepStarted started) {
                         cluster.spreading(started.position().step() instanceof DurabilityStep.SpreadLeaders);

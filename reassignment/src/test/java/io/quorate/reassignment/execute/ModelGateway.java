@@ -70,5 +70,13 @@ interface ModelGateway extends ClusterGateway {
     }
 
     @Override
+    default ClusterState observeWithVisibility(Set<Section> sections) {
+        TopicVisibility visibility = topicVisibility();
+        return observe(sections, name -> true).toBuilder()
+                .topicVisibility(visibility)
+                .build();
+    }
+
+    @Override
     default void unregisterController(int node) {}
 }

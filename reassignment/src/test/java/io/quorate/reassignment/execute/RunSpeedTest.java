@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -57,6 +58,31 @@ class RunSpeedTest {
         assertThat(result.took().toMillis() / 1e3).isLessThan(least * 1.1 + 0.1);
         assertThat(cluster.calls()).isLessThan(mostCalls);
         assertThat(cluster.submitted()).isEqualTo(partitions);
+    }
+
+    @Test
+    void makesNoCheapPollOnceItKnowsThatItsCopiesHaveEnded() {
+        ControllerModel cluster =
+                new ControllerModel(Rules.FROM_4_3, 1, 2, 3).topic("orders", 1, List.of(List.of(1, 2)));
+        TopicPartition name = new TopicPartition("orders", 0);
+        ReassignmentPlan plan = Plans.of(cluster, Map.of(name, List.of(1, 3)));
+        RecordedCalls calls = new RecordedCalls();
+        // The copy ends between two polls, once the run has begun to follow it with cheap ones.
+        cluster.under(() -> {
+            boolean ends = calls.all().contains("observeOnly")
+                    && calls.afterLast("observeOnly").contains("reassigning");
+            cluster.copying(ends ? 1_000 : 0);
+            return CallFault.none();
+        });
+
+        ReassignmentExecutor.builder(calls.of(cluster), cluster.throttles)
+                .time(time)
+                .build()
+                .prepare(plan)
+                .run()
+                .requireSuccess();
+
+        assertThat(calls.afterLast("reassigning")).startsWith("observe").doesNotContain("observeOnly");
     }
 
     /** What was not in flight when its time came is lost time. */

@@ -18,6 +18,7 @@ import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
+import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.ReplicaTarget;
 import io.quorate.reassignment.internal.throttle.ConfigChange;
 import io.quorate.reassignment.internal.throttle.ThrottleGateway;
@@ -84,7 +85,11 @@ final class SimulatedCluster implements ModelGateway {
 
     /** What moves the replicas of a durability run here, two at a time. */
     ReassignmentExecutor executor(Time time) {
-        return ReassignmentExecutor.builder(this, NO_THROTTLES)
+        return executor(this, time);
+    }
+
+    static ReassignmentExecutor executor(ClusterGateway gateway, Time time) {
+        return ReassignmentExecutor.builder(gateway, NO_THROTTLES)
                 .reroutingExplicitTargets()
                 .time(time)
                 .limits(AdmissionLimits.builder()

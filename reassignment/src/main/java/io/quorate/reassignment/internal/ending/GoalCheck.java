@@ -37,8 +37,10 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The last steps of a run: checks that no hidden topic puts the goal in doubt, elects preferred leaders, and checks goals about leaders
  * against the cluster. Adds what it finds to {@code facts}. {@code ReassignmentRun} calls it.
+ *
+ * @param confirmedElections gets the partitions for which a poll after the elections has shown that no further one is due
  */
-public record GoalCheck(RunContext context, List<String> facts) {
+public record GoalCheck(RunContext context, List<String> facts, Set<TopicPartition> confirmedElections) {
     private static final int MAX_POLLS = 15;
     private static final int MAX_FACTS = 3;
 
@@ -216,16 +218,17 @@ public record GoalCheck(RunContext context, List<String> facts) {
             partitionsWithNewPreferredLeader(table)
                     .forEach(name ->
                             expected.put(name, table.route(table.find(name)).to()));
-            new LeaderElection(
+            List<Problem> left = new LeaderElection(
                             context.gateway(),
                             context.control(),
                             context.reporter().writes(),
                             check,
                             name -> delayed.contains(name) ? context.receivers().reasonToDelay(name) : Optional.empty())
-                    .run(partitions, expected).stream()
-                            .map(Problem::message)
-                            .limit(MAX_FACTS)
-                            .forEach(facts::add);
+                    .run(partitions, expected);
+            left.stream().map(Problem::message).limit(MAX_FACTS).forEach(facts::add);
+            if (left.isEmpty() && skipped.isEmpty()) {
+                confirmedElections.addAll(partitions);
+            }
             skipped.entrySet().stream()
                     .limit(MAX_FACTS)
                     .forEach(entry -> facts.add(

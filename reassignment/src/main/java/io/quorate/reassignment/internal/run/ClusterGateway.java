@@ -69,6 +69,9 @@ public interface ClusterGateway {
     /** Checks whether the principal sees every topic. {@link #observe} does not, because polls use it. */
     TopicVisibility topicVisibility();
 
+    /** Observes all topics together with their {@link #topicVisibility}, which then costs few requests, and none beside the log dirs. */
+    ClusterState observeWithVisibility(Set<Section> sections);
+
     /** Reads the configs of online brokers. Leaves out those that cannot be read. */
     Map<Integer, BrokerSettings> brokerSettings(Set<Integer> brokers);
 

@@ -119,6 +119,11 @@ final class ClusterView {
         });
     }
 
+    /** Notes that reassignments have ended. {@link #pollCopies} would only find that out, and so sends nothing until the next full poll. */
+    void noteEndedCopies() {
+        baseline = Optional.empty();
+    }
+
     private static Set<Section> dueSections(Map<Section, Long> readAt, Duration sizesEvery, long nanos) {
         Set<Section> sections = EnumSet.of(Section.TOPICS, Section.REASSIGNMENTS);
         Map.of(Section.TOPIC_CONFIGS, CONFIGS_EVERY, Section.LOG_DIRS, sizesEvery)

@@ -419,7 +419,11 @@ public final class MoveLoop {
     private boolean areInFlightAtMost(int moves) {
         try {
             Set<TopicPartition> all = context.gateway().reassigning();
-            return all.stream().filter(this::hasUnsettledMove).count() <= moves;
+            boolean haveEnded = all.stream().filter(this::hasUnsettledMove).count() <= moves;
+            if (haveEnded) {
+                view.noteEndedCopies();
+            }
+            return haveEnded;
         } catch (ClusterObservationException | KafkaException e) {
             if (CallErrors.isFatal(e)) {
                 throw e;

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
@@ -88,7 +89,8 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
                 List<MinIsrChange> changes =
                         together.stream().map(MinIsrChange.class::cast).toList();
                 Set<ConfigResource> written = new HashSet<>();
-                yield () -> changeMinIsr(changes, written);
+                AtomicBoolean isFirstPoll = new AtomicBoolean(true);
+                yield () -> changeMinIsr(changes, written, isFirstPoll.getAndSet(false));
             }
             case ReplicaChange _, SpreadLeaders _ ->
                 throw new IllegalStateException("Unsupported step: " + step.describe());
@@ -250,8 +252,9 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
      * not written again just because a broker does not show it yet.
      *
      * @param written the resources whose write Kafka has confirmed; this method adds to it
+     * @param isFirstPoll the first poll usually writes, so it also checks for hidden topics. A later one does that only before a write
      */
-    private PollResult changeMinIsr(List<MinIsrChange> steps, Set<ConfigResource> written) {
+    private PollResult changeMinIsr(List<MinIsrChange> steps, Set<ConfigResource> written, boolean isFirstPoll) {
         Set<String> topics = new HashSet<>();
         boolean raisesDefault = false;
         for (MinIsrChange step : steps) {
@@ -261,7 +264,10 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
                 case RaiseDefaultMinIsr _ -> raisesDefault = true;
             }
         }
-        ClusterState state = gateway.observe(MIN_ISR_SECTIONS, raisesDefault ? name -> true : topics::contains);
+        boolean hasVisibility = raisesDefault && isFirstPoll;
+        ClusterState state = hasVisibility
+                ? gateway.observeWithVisibility(MIN_ISR_SECTIONS)
+                : gateway.observe(MIN_ISR_SECTIONS, raisesDefault ? name -> true : topics::contains);
         List<String> missing = RunControl.describeGapsOrHalt(state.topics(), state.topicConfigs());
         if (raisesDefault) {
             missing.addAll(RunControl.describeGapsOrHalt(state.brokerConfigs()));
@@ -287,7 +293,8 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
         }
         changes.keySet().removeAll(written);
         if (!changes.isEmpty()) {
-            List<String> objections = objections(state, changes.keySet());
+            List<String> objections = objections(
+                    state, changes.keySet(), hasVisibility ? state::topicVisibility : gateway::topicVisibility);
             if (objections.isEmpty() && changes.keySet().stream().anyMatch(ClusterSteps::isDefault)) {
                 objections.addAll(requireNoHarmedTopics(state, steps, topics));
             }
@@ -304,14 +311,15 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
      * Returns why {@code min.insync.replicas} must not be written yet: ISRs that are not full, and eligible leader replicas that would be
      * lost.
      */
-    private List<String> objections(ClusterState polled, Set<ConfigResource> resources) {
+    private List<String> objections(
+            ClusterState polled, Set<ConfigResource> resources, Supplier<TopicVisibility> visibility) {
         List<String> objections =
                 new ArrayList<>(ClusterConditions.everyIsrFull(name -> true).missing(polled));
         boolean clusterWide = resources.stream().anyMatch(ClusterSteps::isDefault);
         if (clusterWide && !objections.isEmpty()) {
             return objections; // visibility is checked before the write, not in each poll
         }
-        ClusterState state = clusterWide ? requireAllTopics(polled) : polled;
+        ClusterState state = clusterWide ? requireAllTopics(polled, visibility.get()) : polled;
         resources.stream()
                 .flatMap(resource -> ElrImpact.objection(state, resource, Set.of(MIN_ISR)).stream())
                 .distinct()
@@ -349,8 +357,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
         throw HaltException.stalePlan(harmed);
     }
 
-    private ClusterState requireAllTopics(ClusterState polled) {
-        TopicVisibility visibility = gateway.topicVisibility();
+    private static ClusterState requireAllTopics(ClusterState polled, TopicVisibility visibility) {
         visibility.gap().ifPresent(gap -> {
             throw new HaltException("raising the default " + MIN_ISR, List.of(gap.withMessage(gap.cause())));
         });

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class RepeatedCallsTest {
     private static final String READS = """
             observe observeOnly clusterKey requireParentClaims guarded topicVisibility brokerSettings topicConfigs
-            oldestRecords reassigning futureReplicas cordons pinTo requireFreshLoginAnswer
+            oldestRecords reassigning futureReplicas cordons pinTo requireFreshLoginAnswer observeWithVisibility
             """;
 
     private static final String REPEATED_WRITES = "claim electPreferredLeaders moveLogDirs cordon";
