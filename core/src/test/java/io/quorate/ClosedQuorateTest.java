@@ -4,7 +4,9 @@ package io.quorate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.health.bench.WireCluster;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.result.OperationResult;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -12,15 +14,21 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Real clients of a socket that never responds. Their call timeout is longer than that of the tests. */
+/** Real clients, mostly of a socket that never responds. Their call timeout is longer than that of the tests. */
 @Timeout(60)
 class ClosedQuorateTest {
     private static final String CLOSED = "This Quorate has been closed.";
@@ -82,6 +90,27 @@ class ClosedQuorateTest {
                 .isNotEmpty()
                 .allMatch(gap -> gap.cause().endsWith(CLOSED) && AdminErrors.isClientClosed(gap));
         assertThatThrownBy(() -> topics.latestOffsets("orders")).hasMessageContaining(CLOSED);
+    }
+
+    @Test
+    void aPasswordThatWasSentBeforeTheCloseMayHaveBeenSet() throws IOException {
+        try (WireCluster wire = new WireCluster(1, 1);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()))) {
+            wire.answerWith((_, request) -> switch (request) {
+                case DescribeUserScramCredentialsRequestData _ ->
+                    Optional.of(new DescribeUserScramCredentialsResponseData());
+                case AlterUserScramCredentialsRequestData _ -> {
+                    admin.close(Duration.ZERO);
+                    yield Optional.of(new AlterUserScramCredentialsResponseData());
+                }
+                default -> Optional.empty();
+            });
+
+            OperationResult result =
+                    connector.using(admin).access().setPassword("shop", ScramMechanism.SCRAM_SHA_512, "secret");
+
+            assertThat(result.changed()).as(result.describe()).isEqualTo(OperationResult.Changed.UNKNOWN);
+        }
     }
 
     @Test

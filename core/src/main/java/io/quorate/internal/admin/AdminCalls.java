@@ -192,9 +192,12 @@ public final class AdminCalls {
                 failures, error -> AdminErrors.isWorthRewriting(error) && !Deadline.isExceededError(error));
         List<K> toRewrite = clearAppliedAndListNotApplied(transientlyFailed, read, failures);
         if (!toRewrite.isEmpty()) {
+            Map<K, KafkaException> firstFailures = subset(failures, toRewrite);
             toRewrite.forEach(failures::remove);
             Map<K, KafkaException> rewriteFailures = write.apply(toRewrite);
             failures.putAll(rewriteFailures);
+            firstFailures.forEach(
+                    (key, first) -> failures.computeIfPresent(key, (_, second) -> errorOfBothWrites(first, second)));
             // The first write may have arrived late and made the second one fail, so any error of the second is
             // checked.
             List<K> stillNotApplied = clearAppliedAndListNotApplied(
@@ -218,6 +221,12 @@ public final class AdminCalls {
                     }
                 },
                 keys -> key -> read.get()));
+    }
+
+    /** A second write that has not reached the cluster does not show that an unanswered first one had no effect. */
+    private static KafkaException errorOfBothWrites(KafkaException first, KafkaException second) {
+        boolean wasNotSent = AdminErrors.isClientClosed(second) || AdminErrors.isFailedLogin(second);
+        return wasNotSent && AdminErrors.classify(first) == AdminErrors.Kind.OUTCOME_UNKNOWN ? first : second;
     }
 
     /** Turns the failures of a write, which are by Kafka's key, into failures by the caller's steps. Several steps may share a key. */

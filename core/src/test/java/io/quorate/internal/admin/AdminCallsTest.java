@@ -17,6 +17,8 @@ import java.util.Map;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownServerException;
@@ -136,6 +138,28 @@ class AdminCallsTest {
         assertThat(AdminCalls.writeAndRecheck(List.of("a", "b"), keys -> calls.write(keys, call), keys -> key -> found))
                 .hasSize(failures);
         assertThat(sent).hasSize(writes);
+    }
+
+    @Test
+    void anUnansweredWriteKeepsItsUnknownOutcomeIfItCannotBeRepeated() {
+        var unanswered = new TimeoutException();
+        var rejection = new ClusterAuthorizationException("Denied.");
+
+        assertThat(errorOfRepeatedWrite(unanswered, AdminErrors.errorForClosedConnection()))
+                .isSameAs(unanswered);
+        assertThat(errorOfRepeatedWrite(unanswered, new SaslAuthenticationException("Wrong password.")))
+                .isSameAs(unanswered);
+        assertThat(errorOfRepeatedWrite(unanswered, rejection)).isInstanceOf(ClusterAuthorizationException.class);
+        assertThat(errorOfRepeatedWrite(new NotControllerException("Moved."), new SaslAuthenticationException("No.")))
+                .isInstanceOf(SaslAuthenticationException.class);
+    }
+
+    private KafkaException errorOfRepeatedWrite(KafkaException first, KafkaException second) {
+        var call = failing(first, second);
+        return AdminCalls.writeAndRecheck(List.of("b"), keys -> calls.write(keys, call), _ -> _ -> Recheck.NOT_APPLIED)
+                .values()
+                .iterator()
+                .next();
     }
 
     @Test
