@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A topic's description has the defaults of the broker that answers, and {@code Admin} cannot address that request. But it prefers a
  * broker to which it has an idle connection. So each broker gets a short-lived client that connects to no other. Callers share
- * these clients in {@link SharedRounds}, so a connection has at most one for each broker.
+ * these clients in {@link SharedRounds}, so a connection has at most one for each broker. Only a caller with less than 20 s left has
+ * its own.
  *
  * <p>An answer is discarded if the client's metrics show that it has used another broker.
  *
@@ -135,7 +136,10 @@ public final class TopicDefaultsReader {
                 .orElse(Map.of());
     }
 
-    /** Leaves most of the caller's time for the change, also if another caller's round is running. */
+    /**
+     * Leaves most of the caller's time for the change. A caller that cannot spare two rounds has one of its own, because a silent broker in
+     * another caller's round would otherwise cost it the answers of all brokers.
+     */
     private Map<Integer, ConfigSet> askInNextRound(
             LibraryConnection connection,
             ClusterState state,
@@ -149,15 +153,16 @@ public final class TopicDefaultsReader {
                     state.broker(nodeId).orElseThrow().endpoint());
             topics.forEach(topic -> questions.add(new Question(target, topic)));
         });
-        Duration wait = Collections.min(
-                List.of(MAX_WAIT.multipliedBy(2), calls.timeLeft().dividedBy(2)));
-        Map<Question, ConfigSet> answers = connection
-                .topicDefaultsRounds()
-                .read(
-                        questions,
-                        limit,
-                        (all, roundLimit) -> askWithNewClients(connection, all, roundLimit),
-                        wait.plus(CLOSE_WAIT.multipliedBy(2)));
+        Duration twoRounds = MAX_WAIT.multipliedBy(2);
+        Map<Question, ConfigSet> answers = calls.timeLeft().dividedBy(2).compareTo(twoRounds) < 0
+                ? askWithNewClients(connection, Set.copyOf(questions), limit)
+                : connection
+                        .topicDefaultsRounds()
+                        .read(
+                                questions,
+                                limit,
+                                (all, roundLimit) -> askWithNewClients(connection, all, roundLimit),
+                                twoRounds.plus(CLOSE_WAIT.multipliedBy(2)));
         Map<Integer, Map<String, ConfigValue>> values = new TreeMap<>();
         questions.forEach(question -> values.computeIfAbsent(question.target().nodeId(), _ -> new HashMap<>())
                 .putAll(answers.getOrDefault(question, NO_ANSWER).values()));
