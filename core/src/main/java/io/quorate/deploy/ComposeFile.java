@@ -96,7 +96,10 @@ public final class ComposeFile {
         YamlMap services = new YamlMap();
         YamlMap volumes = new YamlMap();
         for (TopologyNode node : topology.nodes().values()) {
-            Mounts.requireStateOnVolumes(topology, node);
+            Mounts.requireStateOnVolumes(
+                    topology,
+                    node,
+                    "the Compose volume " + volume(node, node.logDirs().size()));
             services.put(node.host(), service(topology, node, image));
             for (int i = 0; i < node.logDirs().size(); i++) {
                 volumes.put(volume(node, i), new YamlMap());

@@ -37,7 +37,12 @@ final class PodManifests {
         this.set = set;
         this.first = set.first();
         this.gate = gate;
-        Mounts.requireStateOnVolumes(topology, first);
+        Mounts.requireStateOnVolumes(
+                topology,
+                first,
+                "the subPath \"" + subPath(Mounts.metadataDirectory(topology, first))
+                        + "\" of a claim from the template data-"
+                        + first.logDirs().size());
         for (TopologyNode node : set.pods().values()) {
             if (!node.logDirs().equals(first.logDirs()) || node.storage() != first.storage()) {
                 throw new IllegalArgumentException("Nodes " + first.nodeId() + " and " + node.nodeId()
@@ -288,10 +293,8 @@ final class PodManifests {
             String dir = first.logDirs().get(i);
             // The image declares a volume there, which would hide one that is mounted above. A new disk has a
             // lost+found at its top.
-            mounts.add(new YamlMap()
-                    .put("name", "data-" + i)
-                    .put("mountPath", dir)
-                    .put("subPath", dir.substring(dir.lastIndexOf('/') + 1)));
+            mounts.add(
+                    new YamlMap().put("name", "data-" + i).put("mountPath", dir).put("subPath", subPath(dir)));
         }
         topology.security()
                 .ifPresent(security -> mounts.add(new YamlMap()
@@ -299,6 +302,10 @@ final class PodManifests {
                         .put("mountPath", security.secretsDirectory())
                         .put("readOnly", true)));
         return mounts;
+    }
+
+    private static String subPath(String dir) {
+        return dir.substring(dir.lastIndexOf('/') + 1);
     }
 
     private List<Object> volumes() {

@@ -46,6 +46,27 @@ class VolumesNamesAndPortsTest {
         assertThat(manifests(topology).files().getLast().content()).contains("mountPath: /disk/metadata");
     }
 
+    /** A copy in any other place would be replaced by an empty volume as soon as the files are generated again. */
+    @Test
+    void theRefusalNamesThePlaceWhereTheCorrectedFilesExpectTheMetadataLog() {
+        ClusterTopologyBuilder refused = base().combined(1).property("metadata.log.dir", "/disk/metadata");
+        ClusterTopologyBuilder corrected = base().property("metadata.log.dir", "/disk/metadata")
+                .node(TopologyNode.combined(1)
+                        .logDir("/var/lib/kafka/data")
+                        .logDir("/disk/metadata")
+                        .build());
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ComposeFile.of(refused.build()))
+                .withMessageContainingAll("[/var/lib/kafka/data, /disk/metadata]", "the Compose volume kafka-1-data-1");
+        assertThat(ComposeFile.of(corrected.build()).getFirst().content()).contains("kafka-1-data-1:/disk/metadata");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> manifests(refused).files())
+                .withMessageContaining("the subPath \"metadata\" of a claim from the template data-1");
+        assertThat(manifests(corrected).files().getLast().content())
+                .containsPattern("name: data-1\\s+mountPath: /disk/metadata\\s+subPath: metadata");
+    }
+
     @Test
     void aStatefulSetsNameLeavesRoomForTheHashOfItsRevision() {
         String name = "k".repeat(40);
