@@ -27,7 +27,8 @@ import org.apache.kafka.common.TopicPartition;
  * spreadsheets may use them.
  *
  * <p>The file is in UTF-8, or in UTF-16 with a byte order mark. Empty columns are ignored. A file may have a header, which names the columns
- * in any order; other columns under it, such as {@code LAG}, are ignored. A file may also begin with a line of free text, such as a
+ * in any order; other columns under it, such as {@code LAG}, are ignored. A second column with offsets is refused, unless it has the end
+ * offsets or the first is named {@code new offset}. A file may also begin with a line of free text, such as a
  * spreadsheet's caption, which is skipped. However, if that line could be a damaged data row, the file is rejected, so that no offset is
  * silently dropped. For example, in a file without a header, {@code Offsets before the upgrade} is skipped. A single word such as
  * {@code orders}, or text with a number such as {@code orders 0 42}, counts as a damaged row.

@@ -68,6 +68,8 @@ class OffsetsCsvTest {
             delimiter = '|',
             value = {
                 "topic,partition,current-offset,new-offset/a,0,7,8 | line 1: | duplicate column offset: \"current-offset\" and \"new-offset\"",
+                "topic,partition,current offset,target offset/a,0,7,2 | line 1: | duplicate column offset: \"current offset\" and \"target offset\"",
+                "Offset to reset to,topic,partition,Offset/2,a,0,7 | line 1: | duplicate column offset: \"Offset to reset to\" and \"Offset\"",
                 "g,a,0,7,1/g,a,1,7,1 | line 1: | column 5 (\"1\") is one too many",
                 "a,0,7,old/a,1,7,old | line 1: | column 4 (\"old\") is one too many",
                 "topic,partition,offset/a,0,7,1/a,1,7,1 | line 2: | column 4 (\"1\") is one too many",
@@ -93,6 +95,7 @@ class OffsetsCsvTest {
                 "group,topic,partition,offset,Remarks\ng,orders,0,7,the 5\" disk\nh,orders,0,9,",
                 "Lag;Topic;Partition;Offset\n1;orders;0;7",
                 "GROUP,TOPIC,PARTITION,CURRENT-OFFSET,LOG-END-OFFSET,LAG\ng,orders,0,7,9,2",
+                "topic,partition,old offset,new offset\norders,0,9,7",
                 "g\u00A0,orders\u00A0,0,\u00A07",
                 "orders,0.0,7.0",
                 "orders,0,7,",

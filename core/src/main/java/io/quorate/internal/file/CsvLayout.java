@@ -26,6 +26,7 @@ record CsvLayout(Map<String, Integer> places, @Nullable Line header) {
             "topic", "topic(name)?",
             "partition", "partition(id)?",
             "offset", "(new|current)?offset");
+    private static final Pattern ANY_OFFSET_BUT_THE_END = Pattern.compile("(?!(log)?endoffset$).*offset.*");
 
     /** Returns the layout of a line that names all required columns, in any order and among any others. */
     static Optional<CsvLayout> ofHeader(Line line, List<String> columns, List<String> required) {
@@ -35,7 +36,7 @@ record CsvLayout(Map<String, Integer> places, @Nullable Line header) {
         }
         Map<String, Integer> places = new HashMap<>();
         for (String column : columns) {
-            List<Integer> found = placesOf(column, names);
+            List<Integer> found = column.equals("offset") ? possibleOffsets(names) : placesOf(column, names);
             if (found.size() > 1) {
                 throw line.invalid("the header has a duplicate column " + column + ": "
                         + CsvRow.quoted(names.get(found.get(0))) + " and " + CsvRow.quoted(names.get(found.get(1))));
@@ -45,8 +46,17 @@ record CsvLayout(Map<String, Integer> places, @Nullable Line header) {
         return Optional.of(new CsvLayout(places, line));
     }
 
+    /** Beside a current offset, a column such as {@code target offset} may be the one that is meant, so it must not be ignored. */
+    private static List<Integer> possibleOffsets(List<String> names) {
+        boolean namesNewOffset = names.stream().map(CsvLayout::normalized).anyMatch("newoffset"::equals);
+        return namesNewOffset ? placesOf("offset", names) : placesOf(ANY_OFFSET_BUT_THE_END, names);
+    }
+
     private static List<Integer> placesOf(String column, List<String> names) {
-        Pattern spellings = Pattern.compile(SPELLINGS.getOrDefault(column, normalized(column)));
+        return placesOf(Pattern.compile(SPELLINGS.getOrDefault(column, normalized(column))), names);
+    }
+
+    private static List<Integer> placesOf(Pattern spellings, List<String> names) {
         return IntStream.range(0, names.size())
                 .filter(place -> spellings.matcher(normalized(names.get(place))).matches())
                 .boxed()
