@@ -14,6 +14,7 @@ import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.gap.Observations;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,18 +111,21 @@ final class GroupListings {
 
     /**
      * Returns the ids of those listed groups that were deleted before their coordinator answered "not found". It gives the same answer for a
-     * group that has changed its type and still has offsets, so the groups are listed again. Sends nothing for no groups.
+     * group that has changed its type and still has offsets, and for one of a type that Quorate cannot read, so the groups are listed again.
+     * Sends nothing for no groups.
      */
     Set<String> findDeleted(Collection<ListedGroup> notFound) {
         if (notFound.isEmpty()) {
             return Set.of();
         }
-        Observed<Map<String, ListedGroup>> later = read(_ -> true);
+        Set<String> ofUnknownType = new HashSet<>();
+        Observed<Map<String, ListedGroup>> later = new GroupListings(calls, ofUnknownType::add).read(_ -> true);
         if (later.value().isEmpty() || !later.gaps().stream().allMatch(Gap::needsNewerClient)) {
             return Set.of();
         }
         // A group that is listed with its former type has been created again, too late for this reading.
         return notFound.stream()
+                .filter(group -> !ofUnknownType.contains(group.groupId()))
                 .filter(group -> later.orElse(Map.of())
                                 .getOrDefault(group.groupId(), group)
                                 .type()

@@ -15,11 +15,17 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListGroupsResult;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +113,26 @@ abstract class DeletedGroupCases {
 
         assertThat(groups.gaps()).map(Gap::describe).anyMatch(gap -> gap.contains(topic));
         assertThat(requireNonNull(groups.orElse(Map.of()).get(topic)).members()).isEmpty();
+    }
+
+    @Test
+    void aGroupOfAnUnknownTypeIsNotTakenForDeleted(TestCluster cluster, @KafkaTopic String topic) throws Exception {
+        // The calls for the older types do not find a share group, just as they would not find one of a later type.
+        createShareGroup(cluster, topic, topic);
+        var listing = new GroupListing(topic, Optional.of(GroupType.UNKNOWN), "later", Optional.of(GroupState.STABLE));
+        var constructor = ListGroupsResult.class.getDeclaredConstructor(KafkaFuture.class);
+        constructor.setAccessible(true);
+        ListGroupsResult listed = constructor.newInstance(KafkaFuture.completedFuture(List.of(listing)));
+        Admin admin = (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(),
+                new Class<?>[] {Admin.class},
+                (_, method, arguments) ->
+                        method.getName().equals("listGroups") ? listed : method.invoke(cluster.admin(), arguments));
+
+        var members = Quorate.using(admin).groups().observeMembers();
+
+        assertThat(members.orElseThrow())
+                .hasEntrySatisfying(topic, group -> assertThat(group.gaps()).isNotEmpty());
     }
 
     /** Waits until the coordinators know the topic, which they learn after the broker. */
