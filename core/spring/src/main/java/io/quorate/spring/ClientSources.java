@@ -17,7 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.kafka.config.KafkaStreamsConfiguration;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
@@ -196,7 +198,7 @@ final class ClientSources {
      * if necessary. The application's own factories are created early only if all beans are lazy.
      */
     private List<ClientSource> clients() {
-        boolean allLazy = context.getEnvironment().getProperty("spring.main.lazy-initialization", Boolean.class, false);
+        boolean allLazy = areAllBeansLazy();
         Set<Class<?>> factories = Set.of(ProducerFactory.class, ConsumerFactory.class, KafkaStreamsConfiguration.class);
         List<ClientSource> clients = new ArrayList<>();
         for (Class<?> type : clientTypes()) {
@@ -211,6 +213,13 @@ final class ClientSources {
             }
         }
         return clients;
+    }
+
+    /** The property {@code spring.main.lazy-initialization} would not tell, because an application may also turn this on in code. */
+    private boolean areAllBeansLazy() {
+        return context instanceof AbstractApplicationContext application
+                && application.getBeanFactoryPostProcessors().stream()
+                        .anyMatch(LazyInitializationBeanFactoryPostProcessor.class::isInstance);
     }
 
     private static List<Class<?>> clientTypes() {

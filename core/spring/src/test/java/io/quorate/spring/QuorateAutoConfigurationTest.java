@@ -22,9 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.kafka.KafkaAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.kafka.core.KafkaAdmin;
@@ -137,6 +139,25 @@ class QuorateAutoConfigurationTest {
             assertThat(context.getBeanProvider(HealthMonitor.class).getIfAvailable())
                     .isNotNull();
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aConsumersSecuritySettingsAreBorrowedWhetherCodeOrAPropertyMakesAllBeansLazy(boolean byCode) {
+        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(
+                        KafkaAutoConfiguration.class, QuorateAutoConfiguration.class)
+                .registerShutdownHook(false)
+                .lazyInitialization(byCode)
+                .properties(byCode ? Map.of() : Map.of("spring.main.lazy-initialization", true))
+                .properties(
+                        "spring.main.banner-mode=off",
+                        "spring.kafka.bootstrap-servers=" + address(),
+                        "spring.kafka.consumer.security.protocol=SSL")
+                .run()) {
+            ClientSource chosen = context.getBean(ClientSources.class).choose(context.getBean(KafkaAdmin.class));
+
+            assertThat(chosen.bean()).isEqualTo("kafkaConsumerFactory");
+        }
     }
 
     @Test
