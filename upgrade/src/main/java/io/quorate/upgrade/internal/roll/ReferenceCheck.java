@@ -19,26 +19,27 @@ import java.util.TreeMap;
 /**
  * Keeps a node from starting with a reference that its config provider cannot resolve, because Kafka then uses the reference's text as the
  * value, also as a password. {@link NextStartCheck} calls it before a stop, and {@link StartCheck} before a start that this has not covered.
+ * A migration calls it before it starts a controller with settings that it has just written.
  *
  * <p>Any such reference holds up the stop in a forward roll. An undo, and the start of a node that is down, are repairs, so only a reference
  * that lets somebody in holds them up. What the lifecycle cannot check is listed as unverified, and holds up nothing.
  */
-record ReferenceCheck(RunContext context, Roll roll, int node) {
+public record ReferenceCheck(RunContext context, int node) {
     private static final int READ_ATTEMPTS = 3;
 
     /** The end of the key whose value lists the users of a PLAIN listener with their passwords. */
     private static final String PLAIN_USERS = ".plain.sasl.jaas.config";
 
     /** Ends the run, and leaves the node running, if its next start would have such a reference. */
-    void beforeStop() {
-        List<String> obstacles = obstaclesToStop();
+    void beforeStop(Roll roll) {
+        List<String> obstacles = obstaclesToStop(roll);
         if (!obstacles.isEmpty()) {
             throw RunStoppedException.blockedAt(node, Problem.Kind.UNSAFE, obstacles);
         }
     }
 
     /** Returns why the running node must not be stopped; nothing if it may. */
-    List<String> obstaclesToStop() {
+    List<String> obstaclesToStop(Roll roll) {
         ConfigChange ownChange = context.nodeUpdate().settingsChangedByRoll(context, node, roll);
         if (!context.nodeUpdate().isUndoRoll(roll)) {
             return explain("stopped", findUnresolved(ownChange));
@@ -54,7 +55,7 @@ record ReferenceCheck(RunContext context, Roll roll, int node) {
     }
 
     /** Returns why the node must not be started with its present file; nothing if it may. */
-    List<String> obstaclesToStart() {
+    public List<String> obstaclesToStart() {
         Map<String, String> unresolved = findUnresolved(ConfigChange.NONE);
         unresolved.forEach((key, reason) -> {
             if (!key.endsWith(PLAIN_USERS)) {

@@ -49,7 +49,7 @@ public record StartCheck(RunContext context, Roll roll, int node) {
 
     /** Returns why the node must not be started with its present file; nothing if it may. Never waits for the cluster. */
     public List<String> obstaclesToStart() {
-        List<String> references = new ReferenceCheck(context, roll, node).obstaclesToStart();
+        List<String> references = new ReferenceCheck(context, node).obstaclesToStart();
         if (!references.isEmpty() || !context.plan().brokerIds().contains(node)) {
             return references;
         }
