@@ -159,7 +159,8 @@ public final class TopicChanges extends AbstractPlan {
 
         @Override
         public String message() {
-            return "will not change " + drift.topic() + ": " + drift.describe() + " (" + reason.message() + ")";
+            String action = kind() == Kind.NEEDS_CONSENT ? "needs consent to change " : "will not change ";
+            return action + drift.topic() + ": " + drift.describe() + " (" + reason.message() + ")";
         }
     }
 
@@ -261,7 +262,10 @@ public final class TopicChanges extends AbstractPlan {
         return new PlanReport(clusterId, Map.of("topics", PlanEntries.of(report, this, outcomes)), List.of());
     }
 
-    /** {@return a human-readable plan, with a line for each step and for each violation that is not fixed} */
+    /**
+     * {@return a human-readable plan, with a line for each step, for each violation that is not fixed, and for the text of each of the
+     * {@link #requiredConsents()}}
+     */
     @Override
     public String describe() {
         if (steps.isEmpty() && leftOut.isEmpty()) {
@@ -269,6 +273,10 @@ public final class TopicChanges extends AbstractPlan {
         }
         List<String> lines = new ArrayList<>(Repeats.same(steps, TopicStep::topic, step -> "will " + text(step)));
         lines.addAll(Repeats.same(leftOut, left -> left.drift().topic(), LeftOut::message));
+        lines.addAll(Repeats.same(
+                requiredConsents(),
+                consent -> consent.subject().text(),
+                consent -> "required consent: " + consent.text()));
         return ReadableTimes.addTo(Lines.join(lines));
     }
 

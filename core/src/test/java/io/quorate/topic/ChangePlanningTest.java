@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +105,33 @@ class ChangePlanningTest {
                 .extracting(left -> left.drift().getClass().getSimpleName())
                 .containsExactly("ReplicationFactor");
         assertThat(all.describe()).contains("will increase topic orders from 2 to 3 partitions");
+    }
+
+    @Test
+    void aChangeThatAwaitsConsentIsNotCalledUnchanged() {
+        assertThat(everything.plan(Mode.RECONCILE, Set.of()).describe())
+                .contains("needs consent to change orders: expected 3 partitions, found 2")
+                .contains("needs consent to change orders: expected retention.ms=10, found 1000")
+                .containsOnlyOnce("will not change")
+                .contains("will not change orders: expected replication factor 2");
+    }
+
+    @Test
+    void theConsentsThatAPlanShowsAreEnoughToMakeItsChanges() {
+        String prefix = "required consent: ";
+        List<String> shown = everything
+                .plan(Mode.RECONCILE, Set.of())
+                .describe()
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
+                .toList();
+
+        assertThat(shown)
+                .containsExactly("topic orders=DATA_LOSS", "topic orders=ORDERING", "topic orders=UNKNOWN_OWNER");
+        Set<Consent> given = shown.stream().map(Consent::parse).collect(Collectors.toSet());
+        assertThat(everything.plan(Mode.RECONCILE, given).describe())
+                .doesNotContain("needs consent", "required consent");
     }
 
     @Test

@@ -56,7 +56,8 @@ class StreamsDependentsIT {
             TopicReconciler topics = quorate.topics();
             TopicConsent consent = new TopicConsent(CLICKS, Risk.ORDERING);
 
-            assertThat(topics.plan(wider(CLICKS), Mode.RECONCILE).describe()).contains("will not change", NAMED);
+            assertThat(topics.plan(wider(CLICKS), Mode.RECONCILE).describe())
+                    .contains("needs consent to change", NAMED);
             TopicConsent skipping = new TopicConsent(CLICKS, Risk.SKIPPED_RECORDS);
             assertThat(topics.plan(wider(CLICKS), Mode.RECONCILE, consent).requiredConsents())
                     .containsExactly(skipping);
