@@ -1,4 +1,4 @@
-/** Programs that take the figures of docs/benchmarks.md. They are run by hand, never as tests. */
+/** Programs that measure, as docs/benchmarks.md describes. They are run by hand, never as tests. */
 @NullMarked
 package io.quorate.bench;
 

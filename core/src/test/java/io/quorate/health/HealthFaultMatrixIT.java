@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Faults of real clusters and the verdicts on them. The build runs the quick ones, on three combined nodes with short time-outs. {@code
- * -Dquorate.health.matrix=RELEASE:LAYOUT[:FAULT,...]} runs a column of the table in docs/benchmarks.md with Kafka's own timeouts.
+ * -Dquorate.health.matrix=RELEASE:LAYOUT[:FAULT,...]} times the detection of these faults with Kafka's own timeouts.
  *
  * <p>Brokers 1 to 3 are expected, free space is not judged, and ZooKeeper's missing quorum is ignored. This appends one column
  * ({@code separate}, {@code combined} or {@code zookeeper}) to {@code core/target/health-matrix.md}:
