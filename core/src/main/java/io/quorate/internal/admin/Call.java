@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * {@link CallQueue} and {@link ZooKeeperGuard} then act on the description.
  */
 public final class Call<K, V> {
+    private static final Pattern READ_REQUESTS = Pattern.compile("Describe.*|List.*|Metadata|ApiVersions|OffsetFetch");
+
     /** A controller writes at most 10,000 records for a request. Half leaves room for records that it adds itself. */
     private static final int MAX_RECORDS = 5_000;
 
@@ -225,6 +228,11 @@ public final class Call<K, V> {
 
     String name() {
         return name;
+    }
+
+    /** Whether the request may change the cluster. A request of an unknown name counts as a write. */
+    public boolean isWrite() {
+        return !READ_REQUESTS.matcher(name).matches();
     }
 
     boolean isSequential() {

@@ -334,7 +334,7 @@ final class AdminConnection implements InvocationHandler, LibraryConnection {
         clientOfLibraryCall.set(client);
         try {
             List<KafkaFuture<V>> futures = call.send(keys, timeout);
-            futures.forEach(client::keepOpenUntilDone);
+            futures.forEach(call.isWrite() ? client::keepOpenUntilWritten : client::keepOpenUntilDone);
             if (TestLogins.usesPassword(settings) && !futures.isEmpty()) {
                 var _ = futures.getFirst().thenApply(value -> {
                     context.loginBackoff.recordWorkingCredentials(TestLogins.credentials(settings));

@@ -65,6 +65,8 @@ final class WatchedAdmin {
     /** The number of futures of the library's calls that have not completed. */
     private final AtomicInteger pendingFutures = new AtomicInteger();
 
+    private final AtomicInteger pendingWrites = new AtomicInteger();
+
     private final CountDownLatch closed = new CountDownLatch(1);
     /** The client is not idle before this deadline has passed. Guarded by this object. */
     private Deadline reservedUntil = Deadline.after(Duration.ZERO);
@@ -181,6 +183,13 @@ final class WatchedAdmin {
         });
     }
 
+    /** Like {@link #keepOpenUntilDone}, for a write. */
+    void keepOpenUntilWritten(KafkaFuture<?> write) {
+        keepOpenUntilDone(write);
+        pendingWrites.incrementAndGet();
+        var _ = write.whenComplete((_, _) -> pendingWrites.decrementAndGet());
+    }
+
     /**
      * Keeps the client open for at least this long from now: for an application's call, whose end is not tracked, or between the library's
      * calls.
@@ -224,11 +233,12 @@ final class WatchedAdmin {
     /**
      * Marks the client as down, and returns true, if it has worked and has now lost all its sessions to failed logins, or the back-off
      * forbids its next login. The library's pending calls are no reason to keep it: one that already waits for its broker would have the
-     * login repeated until its timeout.
+     * login repeated until its timeout. A session that is left is kept for a pending write, however, which a broker may be applying and
+     * which would be reported as a failed login.
      */
-    private synchronized boolean markDownIfLockedOut() {
+    synchronized boolean markDownIfLockedOut() {
         lockedOut = hasSucceeded
-                && (hasLostAllSessions() || isNextLoginForbidden.getAsBoolean())
+                && (hasLostAllSessions() || (isNextLoginForbidden.getAsBoolean() && pendingWrites.get() == 0))
                 && sendingThreads == 0
                 && reservedByApplicationUntil.hasPassed();
         if (lockedOut) {

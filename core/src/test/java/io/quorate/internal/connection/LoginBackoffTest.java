@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.LoginWait;
 import io.quorate.time.internal.ManualTime;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.apache.kafka.common.metrics.Measurable;
 import org.apache.kafka.common.metrics.Metrics;
 import org.junit.jupiter.api.Test;
@@ -112,6 +116,26 @@ class LoginBackoffTest {
         rotatePassword();
 
         assertThat(forbidsNextLogin(1, "one.invalid:9092")).isFalse();
+    }
+
+    @Test
+    void aPendingWriteKeepsTheSessionThatIsLeftButAPendingReadDoesNot() {
+        rotatePassword();
+        try (Metrics metrics = new Metrics()) {
+            // A metric that is missing counts as 1: one open connection, and one failed renewal.
+            Admin admin = (Admin) Proxy.newProxyInstance(
+                    Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (_, _, _) -> metrics.metrics());
+            WatchedAdmin client = new WatchedAdmin(admin, null, backoff, Map.of("bootstrap.servers", TWO_SERVERS));
+            client.keepOpenUntilDone(KafkaFuture.completedFuture("the password has worked"));
+            client.keepOpenUntilDone(new KafkaFutureImpl<>());
+            KafkaFutureImpl<String> write = new KafkaFutureImpl<>();
+            client.keepOpenUntilWritten(write);
+
+            assertThat(client.markDownIfLockedOut()).isFalse();
+
+            write.complete("applied");
+            assertThat(client.markDownIfLockedOut()).isTrue();
+        }
     }
 
     private boolean forbidsNextLogin(int failedRenewals, String bootstrapServers) {
