@@ -53,6 +53,9 @@ class GeneratedSecretsTest {
             sasl.jaas.config | Login required clientId="app" clientSecret='hunter2';
             sasl.jaas.config | Login required oauth.refresh.token="hunter2";
             sasl.jaas.config | Login required bindDn="cn=kafka" bindCredential="hunter2";
+            sasl.jaas.config | Login required oauth.client.assertion="hunter2";
+            sasl.jaas.config | Login required java.naming.security.credentials="hunter2";
+            sasl.jaas.config | Login required user="app" pass="hunter2";
             sasl.jaas.config | Login required password "hunter2";
             sasl.jaas.config | Login required user_müller="hunter2";
             sasl.jaas.config | Login required user_host$="hunter2";
@@ -90,6 +93,7 @@ class GeneratedSecretsTest {
             sasl.jaas.config | Login required oauth.token.endpoint.uri="https://login.invalid/token" passwordFile="/s/p";
             listener.name.client.plain.sasl.jaas.config | Login required username="app" password="${dir:/s:a}" user_app="${dir:/s:a}";
             listener.name.client.plain.sasl.jaas.config | Login required "user_app@example.com"="${dir:/s:a}" user_müller="${dir:/s:m}";
+            sasl.jaas.config | Login required bypass="internal" useFirstPass=true credentialsFile="/s/c";
             config.providers.secrets.param.allowed.paths | /etc/secrets
             config.providers.aws.param.secret.prefix | kafka/
             """)

@@ -22,7 +22,8 @@ public final class LiteralSecrets {
     /** Each of these three patterns matches a secret inside a longer text. The secret is its only group. */
     static final List<Pattern> EMBEDDED = List.of(
             Pattern.compile("(?s)(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----.*?(?:-----END [A-Z ]*-----|\\z))"),
-            Pattern.compile("(?i)" + SECRET_NAME + "[\"']?+\\s*+=\\s*+(" + OPTION_VALUE + ")"),
+            Pattern.compile("(?i)(?:" + SECRET_NAME + "|credentials|assertion|(?<![a-z])pass)[\"']?+\\s*+=\\s*+("
+                    + OPTION_VALUE + ")"),
             Pattern.compile("://[^/\\s:@]*+:([^/\\s]+)@"));
 
     /** A shell's {@code ${NAME:-default}} is no reference, because the default is written out. */
