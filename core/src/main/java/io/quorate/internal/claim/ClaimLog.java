@@ -272,8 +272,7 @@ public final class ClaimLog implements AutoCloseable {
     /** Appends a record, and waits for its acknowledgement. A null value is a tombstone, which removes the key. */
     RecordMetadata sendAndWait(Producer<String, String> producer, String key, @Nullable String value) {
         try {
-            return KafkaClients.sendUnlessLoginFails(
-                    settings, producer, new ProducerRecord<>(partition.topic(), 0, key, value));
+            return KafkaClients.sendUnlessLoginFails(producer, new ProducerRecord<>(partition.topic(), 0, key, value));
         } catch (ExecutionException e) {
             throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e.getCause());
         } catch (InterruptedException | InterruptException _) {

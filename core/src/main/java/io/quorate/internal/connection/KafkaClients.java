@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -115,17 +114,16 @@ public final class KafkaClients {
     }
 
     /**
-     * Sends a record and waits for its acknowledgement, but only until the producer has failed two logins, or one after which the
-     * {@link LoginBackoff} of the settings forbids the next. It would otherwise repeat them for its whole delivery timeout. The caller must
-     * then close the producer, which still holds the record.
+     * Sends a record and waits for its acknowledgement, but only until the producer has failed two logins, or has failed to renew a session,
+     * which shows that a broker has stopped accepting the login. It would otherwise repeat them for its whole delivery timeout. The caller
+     * must then close the producer, which still holds the record.
      */
-    public static <T> RecordMetadata sendUnlessLoginFails(
-            Map<String, Object> settings, Producer<T, T> producer, ProducerRecord<T, T> record)
+    public static <T> RecordMetadata sendUnlessLoginFails(Producer<T, T> producer, ProducerRecord<T, T> record)
             throws ExecutionException, InterruptedException {
         LongSupplier failedLogins = WatchedAdmin.failedLogins(producer.metrics());
         long failedBefore = failedLogins.getAsLong();
-        BooleanSupplier isNextLoginForbidden =
-                ClientContext.of(settings).loginBackoff.forbidsNextLoginOf(producer.metrics(), settings);
+        LongSupplier failedRenewals = WatchedAdmin.metric(producer.metrics(), "failed-reauthentication-total");
+        long failedRenewalsBefore = failedRenewals.getAsLong();
         Future<RecordMetadata> sent = producer.send(record);
         while (true) {
             try {
@@ -133,7 +131,7 @@ public final class KafkaClients {
             } catch (TimeoutException _) {
                 long failed = failedLogins.getAsLong() - failedBefore;
                 if (failed >= WatchedAdmin.FAILED_LOGINS_UNTIL_GIVING_UP
-                        || (failed > 0 && isNextLoginForbidden.getAsBoolean())) {
+                        || failedRenewals.getAsLong() > failedRenewalsBefore) {
                     throw WatchedAdmin.rejectedLogin();
                 }
             }

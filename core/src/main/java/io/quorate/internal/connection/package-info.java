@@ -37,8 +37,8 @@
  *       ({@link ProvidedAddresses}).
  *   <li><b>Backed off.</b> Once every bootstrap server that is up rejects a password that has worked, the {@link LoginBackoff} of the
  *       {@link ClientContext} fails the library's calls instead of replacing the client, until one of its rare {@link TestLogins} is not
- *       rejected. Claims ask it too before they create a producer or consumer. If there are several bootstrap servers, a client or a
- *       claim's producer that has failed to renew a session is closed, so that its other sessions cost no further logins.
+ *       rejected. Claims ask it too before they create a producer or consumer. If there are several bootstrap servers, a client that has
+ *       failed to renew a session is closed, so that its other sessions cost no further logins. A claim's producer always is.
  *   <li><b>Pinned.</b> While a run holds a {@code ClusterPin}, {@link ClusterIdGuard} fails the library's requests to another cluster, and
  *       marks that client as down. A new client, and a write after a lost connection, first wait for the cluster's id. A
  *       producer closes itself at another cluster ({@link PinningSerializer}).
