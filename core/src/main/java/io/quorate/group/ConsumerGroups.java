@@ -147,7 +147,8 @@ public final class ConsumerGroups {
      *
      * <p>For a share group, this method describes all topics only if a broker is fenced, or a replica of the group's topics or of the
      * coordinators' topics is out of sync. Otherwise it can miss an unassigned topic in which all of the group's partitions are offline,
-     * for example on a failed log dir that holds none of those replicas. {@link #observe()} always searches all topics.
+     * for example on a failed log dir that holds none of those replicas. {@link #observe()} searches all topics, unless the reader
+     * is limited to the readers of some topics.
      *
      * @param groupId the group id
      * @return the group. If the group does not exist, the result has no value, and its gap is of kind {@code VANISHED} (not found)
