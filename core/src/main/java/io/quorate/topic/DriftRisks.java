@@ -68,7 +68,7 @@ final class DriftRisks {
                 && (hasUnreadableConfigs(drift.topic()) || isCompacted(drift.topic()))) {
             risks.add(Risk.DATA_LOSS);
         }
-        if (!growthWarning(drift).runningGroups().isEmpty()) {
+        if (growthWarning(drift).mayMakeGroupsSkipRecords()) {
             risks.add(Risk.SKIPPED_RECORDS);
         }
         return gravestFirst(risks);

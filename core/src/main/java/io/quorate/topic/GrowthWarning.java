@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.cluster.Gap;
 import io.quorate.problem.Problem;
 import java.util.List;
 
@@ -11,7 +12,7 @@ import java.util.List;
  * @param streams those of the clauses that name a Kafka Streams application
  * @param stoppedGroups the groups that read the topic, and will be given offset 0 in its new partitions
  * @param runningGroups the groups that read the topic and cannot be given an offset, so that {@link Risk#SKIPPED_RECORDS} applies
- * @param unverified why further groups may read the topic
+ * @param unverified why further groups may read the topic; if the cause is a failure, that risk applies too
  */
 public record GrowthWarning(
         String text,
@@ -38,5 +39,17 @@ public record GrowthWarning(
      */
     public GrowthWarning(String text, List<String> streams) {
         this(text, streams, List.of(), List.of(), List.of());
+    }
+
+    /**
+     * Whether a group cannot be given an offset, or a failure keeps groups from being read. Groups that ACLs hide do not count, or adding
+     * partitions would need access to all groups.
+     */
+    boolean mayMakeGroupsSkipRecords() {
+        return !runningGroups.isEmpty()
+                || unverified.stream()
+                        .anyMatch(problem -> problem instanceof Gap gap
+                                && (gap.category() == Gap.Category.UNREACHABLE
+                                        || gap.category() == Gap.Category.FAILED));
     }
 }

@@ -190,7 +190,7 @@ abstract class AddedPartitionsCases {
     }
 
     @Test
-    void aGroupThatCannotBeReadIsUnverifiedAndIsMovedIfThePlanKnewIt(TestCluster cluster, @KafkaTopic String topic)
+    void groupsThatCannotBeReadNeedTheConsentUnlessThePlanKnewThem(TestCluster cluster, @KafkaTopic String topic)
             throws Exception {
         GroupChangesCases.commit(cluster, topic, new TopicPartition(topic, 0), 0);
         TopicChanges informed =
@@ -205,8 +205,13 @@ abstract class AddedPartitionsCases {
         }) {
             Quorate quorate = Quorate.using(withoutListing);
             TopicChanges blind = quorate.topicOperations().planPartitions(topic, 2, Risk.ORDERING);
-            assertThat(blind.steps()).hasSize(1);
-            assertThat(blind.unverified()).isNotEmpty();
+            assertThat(blind.steps()).isEmpty();
+            assertThat(blind.requiredConsents()).containsExactly(new TopicConsent(topic, Risk.SKIPPED_RECORDS));
+            assertThat(blind.describe()).contains("not all groups could be read");
+            TopicChanges consented =
+                    quorate.topicOperations().planPartitions(topic, 2, Risk.ORDERING, Risk.SKIPPED_RECORDS);
+            assertThat(consented.steps()).hasSize(1);
+            assertThat(consented.unverified()).isNotEmpty();
 
             OperationResult result = quorate.topics().applyPlan(informed);
             result.requireSuccess();
