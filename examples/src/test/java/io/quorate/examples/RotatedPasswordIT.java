@@ -52,6 +52,8 @@ class RotatedPasswordIT {
     private static final int MAX_LATER_FAILURES = 4;
     /** Ten lock a strict account, and the next attempt of a run still falls within the first minute. */
     private static final int MAX_FAILURES = 8;
+    /** Before it decides against a revert, each attempt of a restart also logs in at a broker that it has not changed. */
+    private static final int MAX_FAILURES_OF_RESTART = 10;
     /** Ends shortly before the fourth attempt of a run, which then finds the password restored. */
     private static final Duration OUTAGE = Duration.ofSeconds(55);
 
@@ -108,7 +110,7 @@ class RotatedPasswordIT {
 
                 move.throttle(DataRate.ofMegabytesPerSecond(100));
                 move.await(LIMIT).requireSuccess();
-                failedLogins.assertFew();
+                failedLogins.assertAtMost(MAX_FAILURES);
             }
         } finally {
             cluster.admin().deleteTopics(List.of("orders")).all().get();
@@ -131,7 +133,7 @@ class RotatedPasswordIT {
 
                 roll.await(LIMIT).requireSuccess();
                 assertThat(cluster.properties(2)).containsEntry("connections.max.reauth.ms", "4001");
-                failedLogins.assertFew();
+                failedLogins.assertAtMost(MAX_FAILURES_OF_RESTART);
             }
         }
     }
@@ -152,7 +154,7 @@ class RotatedPasswordIT {
                             .flatMap(HealthSnapshot::state)
                             .flatMap(state -> state.brokers().value()))
                     .isPresent());
-            failedLogins.assertFew();
+            failedLogins.assertAtMost(MAX_FAILURES);
         }
     }
 
@@ -178,8 +180,8 @@ class RotatedPasswordIT {
 
     /** The failed logins of an outage: all, and those after {@link #FIRST_FAILURES}. */
     private record FailedLogins(long all, long later) {
-        void assertFew() {
-            assertThat(all).as("all failed logins").isLessThanOrEqualTo(MAX_FAILURES);
+        void assertAtMost(int total) {
+            assertThat(all).as("all failed logins").isLessThanOrEqualTo(total);
             assertThat(later).as("later failed logins").isLessThanOrEqualTo(MAX_LATER_FAILURES);
         }
     }

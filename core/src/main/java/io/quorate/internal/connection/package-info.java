@@ -79,7 +79,7 @@
  * <ul>
  *   <li>A wrong password costs at most twice the failed logins of a plain {@code Admin}, clients do not pile up, and a rotated password
  *       arrives: {@code BesideAPlainAdminIT.aWrongPasswordFailsAtMostTwiceAsOftenAndItsRotationArrives} (full).
- *   <li>A password that stops working costs a move, a restart or a monitor fewer than ten failed logins in a minute on two brokers,
+ *   <li>A password that stops working costs a move or a monitor one failed login in each period of the back-off, and a restart two,
  *       and they go on when it works again: {@code RotatedPasswordIT} (full), {@code LoginBackoffTest}.
  *   <li>A silent token endpoint blocks no call, no cancellation and no other client of the JVM:
  *       {@code BesideAPlainAdminIT.aSilentTokenEndpointBlocksNoCallNoCancelAndNoOtherClient} (full).
