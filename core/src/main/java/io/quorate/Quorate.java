@@ -144,7 +144,8 @@ public final class Quorate implements AutoCloseable {
      * work on the other cluster, close the run or open another connection. Outside a run, and for your own calls on {@link #admin}, the
      * connection follows the address.
      *
-     * <p><b>Rejected passwords.</b> Once every bootstrap server rejects a PLAIN or SCRAM password that has worked, the connection and its
+     * <p><b>Rejected passwords.</b> Once every bootstrap server that is up rejects a PLAIN or SCRAM password that has worked,
+     * the connection and its
      * claims test one login after 8 s, one after 28 s, and then one every 30 s. In between, a call that needs a new client fails with the
      * same error. A config provider's new password is used at once, and a monitor backs off in the same way. The first seconds still cost a
      * failed login for each open connection, and the diagnosis makes one for each bootstrap server. A restart also tests another broker at

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * directory account. Thread-safe.
  *
  * <p>The back-off begins when a password has worked, and a diagnosis then finds that every bootstrap server rejects it or is down. A new
- * client could not bootstrap then anyway. A first login is never delayed, and neither is one that a bootstrap server accepts. During the back-off, whoever needs a new client gets that rejection
+ * client could not bootstrap then anyway. A first login is never delayed, and neither is one that a bootstrap server accepts.
+ * During the back-off, whoever needs a new client gets that rejection
  * instead, and one caller in each period makes a single test login. The back-off ends when a test is not rejected, or when a config
  * provider has another password. A client that is still connected keeps its sessions, unless it {@linkplain #forbidsNextLoginOf has failed to
  * renew one}.
